@@ -27,6 +27,8 @@ import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.Proof;
 import dev.banyan.overlay.security.Revocation;
 import dev.banyan.tree.protocol.NodeId;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -96,6 +98,8 @@ public final class NodeTrust {
     private final Map<String, RevocationSweep> sweeps = new LinkedHashMap<>();
 
     private volatile Supplier<List<Target>> enrolled = List::of;
+    private volatile Runnable issuerMaintenance = () -> {};
+    private volatile List<X509Certificate> knownAuthorities;
     private volatile List<String> knownCores;
     private volatile long pullNanos = nextPullNanos();
     private volatile boolean stopped;
@@ -119,6 +123,7 @@ public final class NodeTrust {
                 settings.sources().from(),
                 settings.deploy().from());
         this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
+        this.knownAuthorities = wiring.credentials().map(own -> own.tls().trust().trusted()).orElse(List.of());
         records.start(new Events());
     }
 
@@ -129,6 +134,15 @@ public final class NodeTrust {
     /** The node's durable records. */
     public RecordService records() {
         return records;
+    }
+
+    /** See {@link RecordService#importFiles}. */
+    public void importRecords() {
+        try {
+            records.importFiles();
+        } catch (IOException e) {
+            throw new OverlayException("node " + self + " cannot read its records: " + e, e);
+        }
     }
 
     /** The latest record in which a CA announces the {@link IssuerLocation}. */
@@ -161,8 +175,10 @@ public final class NodeTrust {
      *
      * @param own handles the node's own requests, and may block
      * @param nodes the enrolled nodes, which revocations must reach in whichever groups they are
+     * @param maintenance runs periodically, and may block
      */
-    public void serve(EnrolmentPort port, Function<byte[], EnrolResponse> own, Supplier<List<Target>> nodes) {
+    public void serve(EnrolmentPort port, Function<byte[], EnrolResponse> own, Supplier<List<Target>> nodes, Runnable maintenance) {
+        issuerMaintenance = maintenance;
         enrolled = nodes;
         renewal.ifPresent(known -> known.useLocal(own));
         wiring.links().attach(port);
@@ -232,6 +248,13 @@ public final class NodeTrust {
             }
         }
         own.watch().look();
+        List<X509Certificate> authorities = own.tls().trust().trusted();
+        if (!authorities.equals(knownAuthorities)) {
+            knownAuthorities = authorities;
+            records.trustChanged();
+            pullNanos = System.nanoTime();
+        }
+        issuerMaintenance.run();
         rememberCores();
         if (System.nanoTime() - pullNanos >= 0) {
             pullNanos = nextPullNanos();

@@ -11,6 +11,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +41,8 @@ public record RecordFiles(Path directory) {
                 for (Path file : files) {
                     try {
                         records.add(read(file));
+                    } catch (NoSuchFileException e) {
+                        // The running node has just deleted it.
                     } catch (IllegalArgumentException e) {
                         LOG.warn("ignoring the damaged record {}: {}", file, e.getMessage());
                     }

@@ -81,7 +81,7 @@ public final class RecordService implements SideChannel {
     // Confined to the thread.
     private final RecordCore core;
     private final Map<Integer, Link> byNumber = new HashMap<>();
-    private final Queue<Revocation> toReview = new ArrayDeque<>();
+    private final Queue<String> toReview = new ArrayDeque<>();
     private boolean tickScheduled;
 
     private volatile @Nullable Listener listener;
@@ -104,7 +104,7 @@ public final class RecordService implements SideChannel {
         this.tls = tls;
         this.files = files;
         this.links = links;
-        this.core = new RecordCore(stored, this::isValid, new Effects());
+        this.core = new RecordCore(stored, this::isAccepted, new Effects());
         this.thread = new ThreadPoolExecutor(
                 1,
                 1,
@@ -139,10 +139,27 @@ public final class RecordService implements SideChannel {
         watcher = changes;
     }
 
-    /** Whether a node that has only the CAs that are trusted now would accept the record. Takes about a millisecond. */
+    /** Whether a node that has only the CAs that are trusted now would accept the record without an endorsement, as earlier releases must. Takes about a millisecond. */
     public boolean isValid(DurableRecord record) {
         return tls.map(own -> RecordSignatures.isValid(record, own.trust()))
                 .orElse(!record.id().isOfAuthority());
+    }
+
+    private boolean isAccepted(DurableRecord record) {
+        return isValid(record) || tls.filter(own -> Endorsements.covers(record, core.table(), own.trust())).isPresent();
+    }
+
+    /** The trusted CAs have changed, so records that were rejected may be valid now. */
+    public void trustChanged() {
+        run(core::forgetRejections);
+    }
+
+    /** Verifies and adds the records of CAs that a command has written to the node's directory. Blocks. */
+    public void importFiles() throws IOException {
+        if (files.isPresent()) {
+            List<DurableRecord> found = files.get().load();
+            run(() -> found.stream().filter(record -> record.id().isOfAuthority()).forEach(core::write));
+        }
     }
 
     /** Adds a record that was signed elsewhere. Completes with whether it is valid and stored. */
@@ -235,9 +252,9 @@ public final class RecordService implements SideChannel {
     private void run(Runnable input) {
         thread.execute(() -> {
             input.run();
-            for (Revocation next = toReview.poll(); next != null; next = toReview.poll()) {
-                core.review(
-                        next.name(),
+            for (String next = toReview.poll(); next != null; next = toReview.poll()) {
+                core.forgetRejections();
+                core.review(next,
                         record -> RecordSignatures.isVoid(
                                 record, tls.orElseThrow().trust()));
             }
@@ -292,6 +309,7 @@ public final class RecordService implements SideChannel {
             boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
             // Before the write, so that a slow disk does not delay it.
             revocation.ifPresent(this::apply);
+            Endorsements.subjectOf(record).ifPresent(toReview::add);
             try {
                 if (files.isPresent()) {
                     files.get().write(record);
@@ -316,7 +334,7 @@ public final class RecordService implements SideChannel {
         private void apply(Revocation revocation) {
             LOG.info("node {}: the certificates of {} were revoked at {}", self, revocation.name(), revocation.at());
             tls.orElseThrow().trust().revoke(revocation);
-            toReview.add(revocation);
+            toReview.add(revocation.name());
         }
 
         @Override

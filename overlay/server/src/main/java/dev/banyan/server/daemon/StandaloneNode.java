@@ -73,6 +73,7 @@ public final class StandaloneNode implements AutoCloseable {
             startIssuer(
                     () -> IssuerService.open(node.settings().stateDirectory()),
                     ServerSettings.from(settings).issuer());
+            reloadRecords();
             return report;
         });
         this.ended = node.ended();
@@ -126,6 +127,11 @@ public final class StandaloneNode implements AutoCloseable {
             opened.ifPresent(service -> service.start(node, group, settings));
             issuer = opened;
         }
+    }
+
+    private synchronized void reloadRecords() {
+        issuer.ifPresent(IssuerService::maintain);
+        node.trust().importRecords();
     }
 
     private synchronized void closeServices() {

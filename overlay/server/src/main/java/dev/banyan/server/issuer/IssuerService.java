@@ -9,6 +9,7 @@ import dev.banyan.overlay.enrol.Renewal;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.records.Endorsements;
 import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.RevocationSweep;
 import dev.banyan.overlay.records.core.DurableRecord;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -40,7 +42,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +62,12 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     /** Null until the node has started. */
     private volatile @Nullable Issuer issuer;
+
+    // Guarded by this object.
+    private @Nullable NodeHost nodeHost;
+    private String maintainedDigest = "";
+    private String maintainedAuthor = "";
+    private String lastProblem = "";
 
     private IssuerService(IssuerDirectory directory) throws IOException {
         this.directory = directory;
@@ -98,17 +105,21 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
      *
      * @throws OverlayException if it cannot start
      */
-    public void start(OverlayNode node, GroupMember group, IssuerSettings settings) {
+    public synchronized void start(OverlayNode node, GroupMember group, IssuerSettings settings) {
         try {
             if (node.trust().tls().isEmpty() || node.settings().edge().isEdge()) {
                 throw new IOException("it must be a core node with certificates");
             }
             NodeHost host = new NodeHost(node, group);
             Issuer started = new Issuer(directory, settings, host, InstantSource.system());
-            boolean hasMoved = announce(node, host);
+            Signer authority = directory.ca().read().signer();
+            carryOver(host, authority, directory.ca().revocations().load());
+            boolean hasMoved = announce(host, authority);
 
+            maintainedAuthor = RecordSignatures.authorOf(authority.certificate());
+            nodeHost = host;
             issuer = started;
-            node.trust().serve(this, request -> started.handle("this node", request), () -> targets(started));
+            node.trust().serve(this, request -> started.handle("this node", request), () -> targets(started), this::maintain);
             if (hasMoved) {
                 // Nodes of other groups would keep asking the former address.
                 targets(started).forEach(target -> target.address().ifPresent(node.trust()::visit));
@@ -155,30 +166,54 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         }
     }
 
-    /**
-     * Publishes the issuer's location, and the revocations that the node lacks or has only under a former CA.
-     *
-     * @return whether the location is new
-     */
-    private boolean announce(OverlayNode node, NodeHost host) throws IOException {
-        Signer authority = directory.ca().read().signer();
-        List<DurableRecord> known = await(node.trust().records().query(RecordTable::all));
-        String author = RecordSignatures.authorOf(authority.certificate());
-        Set<String> signed = known.stream()
-                .filter(record -> record.id().author().equals(author))
-                .map(record -> record.id().key())
-                .collect(Collectors.toSet());
-        for (DurableRecord record : Stream.concat(known.stream(), directory.ca().revocations().load().stream())
-                .toList()) {
+    /** Signs what new nodes need after a change of the CA or of the records. A failure is logged once, and the next call retries. Blocks. */
+    public synchronized void maintain() {
+        NodeHost host = nodeHost;
+        if (host == null || host.node().isStopped()) {
+            return;
+        }
+        try {
+            Signer authority = directory.ca().read().signer();
+            String author = RecordSignatures.authorOf(authority.certificate());
+            String digest = await(host.node().trust().records().query(RecordTable::digest));
+            if (!author.equals(maintainedAuthor)) {
+                announce(host, authority);
+            }
+            if (!author.equals(maintainedAuthor) || !digest.equals(maintainedDigest)) {
+                carryOver(host, authority, List.of());
+            }
+            maintainedAuthor = author;
+            maintainedDigest = digest;
+            lastProblem = "";
+        } catch (IOException e) {
+            if (!lastProblem.equals(e.getMessage())) {
+                lastProblem = String.valueOf(e.getMessage());
+                LOG.warn("the issuer cannot sign records with the CA in {}, and keeps trying: {}", directory.path(), lastProblem);
+            }
+        }
+    }
+
+    /** @param archived the revocations in the CA's directory, which the node may lack */
+    private static void carryOver(NodeHost host, Signer authority, List<DurableRecord> archived) throws IOException {
+        Set<Revocation> enforced = new HashSet<>(host.trust().revocations());
+        for (DurableRecord record : archived) {
             Optional<Revocation> revocation = RecordSignatures.revocationIn(record);
-            if (revocation.isPresent() && signed.add(record.id().key())) {
+            if (revocation.isPresent() && enforced.add(revocation.get())) {
                 host.publish(RecordSignatures.of(revocation.get(), authority));
             }
         }
+        for (DurableRecord record : Endorsements.missing(await(host.node().trust().records().query(RecordTable::all)), authority)) {
+            host.publish(record);
+        }
+    }
+
+    /** Publishes the issuer's location, and returns whether it is new or was known only under a former CA. */
+    private boolean announce(NodeHost host, Signer authority) throws IOException {
+        OverlayNode node = host.node();
+        String author = RecordSignatures.authorOf(authority.certificate());
         byte[] location = directory.at(List.of(node.dataAddress())).encode();
         Optional<DurableRecord> last = await(node.trust().issuerRecord());
-        if (!signed.contains(IssuerLocation.RECORD_KEY)
-                || last.filter(record -> Arrays.equals(record.body(), location)).isEmpty()) {
+        if (last.filter(record -> record.id().author().equals(author) && Arrays.equals(record.body(), location)).isEmpty()) {
             // An issuer that was restored from a backup may not know the last sequence.
             long sequence = Math.max(
                     System.currentTimeMillis(),

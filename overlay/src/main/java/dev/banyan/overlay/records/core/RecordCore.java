@@ -120,7 +120,15 @@ public final class RecordCore {
         return holds(record.stamp());
     }
 
-    /** An author has been revoked: deletes its void records, and offers the others again to peers that have deleted a later version. */
+    /** Records that were invalid may have become valid, so they are requested when they are offered again. */
+    public void forgetRejections() {
+        for (Peer peer : peers.values()) {
+            peer.rejected.clear();
+            peer.rejectedCount = 0;
+        }
+    }
+
+    /** An author has been revoked or endorsed: deletes its void records, and offers the others again to peers that have deleted a later version or rejected them. */
     public void review(String author, Predicate<DurableRecord> isVoid) {
         for (DurableRecord record : table.of(author)) {
             if (isVoid.test(record)) {

@@ -8,6 +8,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.identity.AdoptCommand;
+import dev.banyan.server.cli.identity.EndorseCommand;
 import dev.banyan.server.cli.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Nodes authenticate each other with mutual TLS. Run 'init' once for the cluster, then"
                     + " 'issue' for each node. These commands do not need a running node. For a new cluster, 'banyan init' is simpler."
         },
-        subcommands = AdoptCommand.class,
+        subcommands = {AdoptCommand.class, EndorseCommand.class},
         footer = {"banyan ca init --cluster shop", "banyan ca issue web-1"})
 public final class CaCommand {
     private static final String DIRECTORY = "ca";

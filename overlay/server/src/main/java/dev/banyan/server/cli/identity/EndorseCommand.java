@@ -1,0 +1,67 @@
+package dev.banyan.server.cli.identity;
+
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.records.Endorsements;
+import dev.banyan.overlay.records.RecordFiles;
+import dev.banyan.overlay.records.core.DurableRecord;
+import dev.banyan.overlay.security.Certificates;
+import dev.banyan.overlay.security.PemFile;
+import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.overlay.security.Signer;
+import dev.banyan.server.ca.CaDirectory;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** {@code banyan ca endorse}: carries the records of a cluster without an issuer over to a new CA. */
+@Command(
+        name = "endorse",
+        description = {
+            "Carry deployments and revocations over to a new CA.",
+            "Signs the deployments and revocations that a running node knows, so that new nodes accept them without the former CA. The CA's key is not copied. An issuer does this automatically."
+        },
+        footer = {"banyan ca endorse --directory ca2"})
+public final class EndorseCommand implements Runnable {
+    private final Console console;
+
+    @Option(names = "--directory", paramLabel = "DIR", defaultValue = "ca", description = "The directory of the new CA (default: ${DEFAULT-VALUE}).")
+    private Path directory = Path.of("");
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    EndorseCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        NodeSettings settings = NodeSettings.of(node.settings().config());
+        SecuritySettings.Files files = settings.security().credentials().orElse(null);
+        AdminClient client = node.client();
+        try {
+            Signer authority = new CaDirectory(directory).read().signer();
+            if (files == null || !Certificates.isAnchored(authority.chain(), PemFile.readCertificates(files.trusted()))) {
+                throw new CommandFailedException("node " + settings.name() + " does not trust the CA in " + directory
+                        + "; add it to banyan.security.trusted on all nodes first");
+            }
+            RecordFiles records = RecordFiles.in(node.stateDirectory());
+            List<DurableRecord> signed = Endorsements.missing(records.load(), authority);
+            for (DurableRecord record : signed) {
+                records.write(record);
+            }
+            client.reload();
+            console.print("signed " + Format.count(signed.size(), "record", "records") + " with the CA in " + directory);
+        } catch (IOException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

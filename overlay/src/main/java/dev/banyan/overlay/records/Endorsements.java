@@ -1,0 +1,122 @@
+package dev.banyan.overlay.records;
+
+import dev.banyan.overlay.digest.FieldReader;
+import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.records.core.DurableRecord;
+import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.records.core.RecordTable;
+import dev.banyan.overlay.security.Certificates;
+import dev.banyan.overlay.security.PeerTrust;
+import dev.banyan.overlay.security.Proof;
+import dev.banyan.overlay.security.Signer;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * Carries records over to a new CA. The CA signs revocations again. It cannot sign a node's records, so it lists them in an <em>endorsement</em>,
+ * which makes exactly those records valid without the CA of their signer.
+ */
+public final class Endorsements {
+    private static final String PREFIX = "endorsed/";
+    private static final String FORMAT = "banyan endorsement 1";
+
+    /** Entries per author: its quota of records, and as many from the previous endorsement. */
+    private static final int ENTRIES_MAX = 128;
+
+    private Endorsements() {}
+
+    /**
+     * Signs whatever a node that trusts only this CA still needs to accept all known records. Blocks.
+     *
+     * @param known verified records
+     */
+    public static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority) {
+        String self = RecordSignatures.authorOf(authority.certificate());
+        Map<String, DurableRecord> own = new HashMap<>();
+        known.stream().filter(record -> record.id().author().equals(self)).forEach(record -> own.put(record.id().key(), record));
+        Map<String, DurableRecord> missing = new LinkedHashMap<>();
+        for (DurableRecord record : known) {
+            if (!own.containsKey(record.id().key())) {
+                RecordSignatures.revocationIn(record).ifPresent(revocation -> missing.computeIfAbsent(record.id().key(), key -> RecordSignatures.of(revocation, authority)));
+            }
+        }
+        entriesByKey(known, authority.certificate()).forEach((key, needed) -> {
+            Optional<DurableRecord> last = Optional.ofNullable(own.get(key));
+            List<String> listed = last.map(Endorsements::entries).orElse(List.of());
+            if (!listed.containsAll(needed)) {
+                // An issuer that was restored from a backup may not have received all endorsed records yet.
+                List<String> all = Stream.concat(needed.stream(), listed.stream()).distinct().limit(ENTRIES_MAX).toList();
+                long sequence = last.map(record -> record.stamp().sequence() + 1).orElse(1L);
+                missing.put(key, RecordSignatures.byAuthority(authority, key, sequence, new FieldWriter().text(FORMAT).texts(all).toBytes()));
+            }
+        });
+        return List.copyOf(missing.values());
+    }
+
+    /** The entries for the records of nodes that other CAs have certified, by the key of their endorsement. */
+    private static Map<String, List<String>> entriesByKey(Collection<DurableRecord> known, X509Certificate authority) {
+        Map<List<X509Certificate>, Boolean> anchored = new HashMap<>();
+        Map<String, List<String>> entries = new TreeMap<>();
+        for (DurableRecord record : known) {
+            proofOfNode(record)
+                    .filter(proof -> !anchored.computeIfAbsent(proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
+                    .ifPresent(proof -> entries.computeIfAbsent(PREFIX + record.id().author(), key -> new ArrayList<>()).add(entry(record, proof)));
+        }
+        return entries;
+    }
+
+    /** The node whose records a record endorses; empty for any other record. */
+    static Optional<String> subjectOf(DurableRecord record) {
+        return Optional.of(record.id())
+                .filter(id -> id.isOfAuthority() && id.key().startsWith(PREFIX))
+                .map(id -> id.key().substring(PREFIX.length()));
+    }
+
+    /** Whether a CA that is trusted now has endorsed a node's record, and the record is not void. */
+    static boolean covers(DurableRecord record, RecordTable table, PeerTrust trust) {
+        Proof proof = proofOfNode(record).orElse(null);
+        if (proof == null) {
+            return false;
+        }
+        String key = PREFIX + record.id().author();
+        String entry = entry(record, proof);
+        Predicate<String> endorses = author -> author.startsWith(RecordId.AUTHORITY)
+                && table.get(new RecordId(author, key))
+                        .filter(endorsement -> entries(endorsement).contains(entry) && RecordSignatures.isValid(endorsement, trust))
+                        .isPresent();
+        return table.winner(key, endorses).isPresent() && proof.signs(record.statement()) && !RecordSignatures.isVoid(record, trust);
+    }
+
+    private static Optional<Proof> proofOfNode(DurableRecord record) {
+        try {
+            return record.id().isOfAuthority() ? Optional.empty() : Optional.of(Proof.decode(record.proof()));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Includes the certificate, because it decides whether a revocation voids the record. */
+    private static String entry(DurableRecord record, Proof proof) {
+        return Sha256.hex(new FieldWriter().text(record.stamp().digest()).bytes(Certificates.encode(proof.signer())).toBytes());
+    }
+
+    /** An unknown format endorses nothing. */
+    private static List<String> entries(DurableRecord endorsement) {
+        try {
+            FieldReader in = new FieldReader(endorsement.body());
+            return in.text().equals(FORMAT) ? in.texts(ENTRIES_MAX) : List.of();
+        } catch (IllegalArgumentException e) {
+            return List.of();
+        }
+    }
+}
