@@ -7,13 +7,16 @@ import dev.banyan.overlay.security.Signer;
 import dev.banyan.tree.config.Names;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
+import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.interfaces.ECPublicKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /**
  * A request to the issuer. It is signed with the node's key, which proves that the sender has that key.
@@ -38,14 +41,23 @@ public record EnrolRequest(
     public enum Purpose {
         /** Obtain a first certificate with a token. */
         JOIN,
-        /** Obtain a new certificate for the same key. */
+        /** Obtain a new certificate for the next key if the request has one, and otherwise for the same key. */
         RENEW,
         /** Only update the declaration. */
         DECLARE
     }
 
-    /** A decoded request whose signature has not been verified yet, because that is the expensive step. */
-    public record Received(EnrolRequest request, BooleanSupplier isSigned) {}
+    /**
+     * A decoded request whose signatures have not been verified yet, because that is the expensive step.
+     *
+     * @param nextKey the key that replaces the node's; it has signed the request too
+     */
+    public record Received(EnrolRequest request, Optional<PublicKey> nextKey, BooleanSupplier isSigned) {
+        /** Whether the sender claims to have the key with this ID. */
+        public boolean hasKey(String keyId) {
+            return Stream.concat(Stream.of(request.key()), nextKey.stream()).map(Certificates::keyId).anyMatch(keyId::equals);
+        }
+    }
 
     public EnrolRequest {
         chain = List.copyOf(chain);
@@ -70,7 +82,12 @@ public record EnrolRequest(
 
     /** Signs and encodes the request. */
     public byte[] encode(PrivateKey signer) {
-        byte[] statement = declaration
+        return encode(signer, Optional.empty());
+    }
+
+    /** Signs and encodes the request of a node that may be replacing its key. Earlier releases ignore the fields of the next key. */
+    public byte[] encode(PrivateKey signer, Optional<KeyPair> next) {
+        FieldWriter fields = declaration
                 .write(new FieldWriter()
                         .text(TAG)
                         .text(purpose.name())
@@ -79,12 +96,12 @@ public record EnrolRequest(
                         .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
                         .bytes(key.getEncoded())
                         .text(tokenId)
-                        .text(secret))
-                .toBytes();
-        return new FieldWriter()
-                .bytes(statement)
-                .bytes(Signer.sign(signer, statement))
-                .toBytes();
+                        .text(secret));
+        next.ifPresent(keys -> fields.bytes(keys.getPublic().getEncoded()));
+        byte[] statement = fields.toBytes();
+        FieldWriter signed = new FieldWriter().bytes(statement).bytes(Signer.sign(signer, statement));
+        next.ifPresent(keys -> signed.bytes(Signer.sign(keys.getPrivate(), statement)));
+        return signed.toBytes();
     }
 
     /** Parses untrusted bytes, or throws {@link IllegalArgumentException}. */
@@ -104,7 +121,12 @@ public record EnrolRequest(
         PublicKey key = chain.isEmpty() ? p256(encodedKey) : chain.get(0).getPublicKey();
         EnrolRequest request =
                 new EnrolRequest(purpose, issuerKeyId, name, key, in.text(), in.text(), chain, Declaration.read(in));
-        return new Received(request, () -> Signer.verifies(key, statement, signature));
+        if (!in.hasMore()) {
+            return new Received(request, Optional.empty(), () -> Signer.verifies(key, statement, signature));
+        }
+        PublicKey next = p256(in.bytes());
+        byte[] nextSignature = outer.bytes();
+        return new Received(request, Optional.of(next), () -> Signer.verifies(key, statement, signature) && Signer.verifies(next, statement, nextSignature));
     }
 
     private static PublicKey p256(byte[] encoded) {

@@ -9,7 +9,6 @@ import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.overlay.security.Signer;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -187,7 +186,7 @@ public final class Enrolment {
                 return;
             }
             try {
-                renewal.renew(Signer.read(files.key(), files.certificate()), files, declaration(banyan));
+                renewal.renew(files, declaration(banyan));
             } catch (EnrolException e) {
                 if (!join.hasToken() || !files.equals(identity.files())) {
                     throw e;

@@ -49,17 +49,26 @@ public record IdentityDirectory(Path path) {
         return Files.exists(files().certificate());
     }
 
-    /** Returns the node's key, which is generated once, so that a repeated request costs no further use of a token. */
+    /** Returns the node's key, which is generated only if there is none, so that a repeated request costs no further use of a token. */
     public KeyPair keys() throws IOException {
         Path file = files().key();
         if (!Files.exists(file)) {
             SecretFiles.write(Content.of(file, Certificates.newKeys()));
         }
         try {
-            return PemFile.read(file).keyPair();
+            return PemFile.read(file).keysFrom(chain()).get(0).keyPair();
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + SecretFiles.reason(e), e);
         }
+    }
+
+    /** The issuer knows the node only by this key if its response to a renewal was lost. */
+    private Optional<KeyPair> nextKeys() throws IOException {
+        return KeyReplacement.pending(files().key(), chain());
+    }
+
+    private List<X509Certificate> chain() throws IOException {
+        return exists() ? PemFile.readCertificates(files().certificate()) : List.of();
     }
 
     /** The node's certificate. */
@@ -78,7 +87,7 @@ public record IdentityDirectory(Path path) {
             throws IOException {
         KeyPair keys = keys();
         byte[] request =
-                EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate());
+                EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate(), nextKeys());
         EnrolResponse.Granted granted = new IssuerClient(token.issuer())
                 .request(request, patience, why -> notes.accept(why + "; retrying for " + Durations.text(patience)));
         store(name, granted, token.issuer(), declaration);
@@ -96,7 +105,7 @@ public record IdentityDirectory(Path path) {
                                     enrolment().getString("name"),
                                     own,
                                     declaration)
-                            .encode(own.key()));
+                            .encode(own.key(), nextKeys()));
             remember(issuer, declaration);
             // The issuer may have moved while this node was off.
             remember(issuer);

@@ -9,7 +9,7 @@ import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.overlay.security.Signer;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Renews a node's certificate at the issuer when half its lifetime has passed. The key stays the same. Thread-safe. */
+/** Renews a node's certificate at the issuer when half its lifetime has passed, and replaces its key. Thread-safe. */
 public final class Renewal {
     private static final Logger LOG = LoggerFactory.getLogger(Renewal.class);
     private static final Duration RETRY_MAX = Duration.ofMinutes(5);
@@ -143,12 +143,12 @@ public final class Renewal {
         }
         try {
             if (isDue) {
-                X509Certificate renewed = renew(own, files, declaration);
+                X509Certificate renewed = renew(files, declaration);
                 // Bounds the rate if this clock is so far ahead that every new certificate appears due.
                 notBeforeNanos =
                         System.nanoTime() + lifetime(renewed).dividedBy(4).toNanos();
             } else if (!identity.hasDeclared(location, declaration)) {
-                send(location, Purpose.DECLARE, own, declaration);
+                send(location, Purpose.DECLARE, own, KeyReplacement.pending(files.key(), own.chain()), declaration);
             }
             declared = Optional.of(declaration);
             problem = Optional.empty();
@@ -177,13 +177,12 @@ public final class Renewal {
         }
     }
 
-    /** Renews the certificate now, and replaces its file. An issuer must be known. Blocks. */
-    public X509Certificate renew(Signer own, SecuritySettings.Files files, Declaration declaration) throws IOException {
-        EnrolResponse.Granted granted = send(issuer.orElseThrow(), Purpose.RENEW, own, declaration);
+    /** Renews the certificate now, and replaces the files. An issuer must be known. Blocks. */
+    public X509Certificate renew(SecuritySettings.Files files, Declaration declaration) throws IOException {
+        KeyReplacement replacement = KeyReplacement.begin(files);
+        Signer own = replacement.current();
+        EnrolResponse.Granted granted = send(issuer.orElseThrow(), Purpose.RENEW, own, replacement.next(), declaration);
         X509Certificate renewed = granted.chain().get(0);
-        if (!renewed.getPublicKey().equals(own.certificate().getPublicKey())) {
-            throw new IOException("the issuer returned a certificate for another key");
-        }
         Instant now = clock.instant();
         if (now.isBefore(renewed.getNotBefore().toInstant())
                 || now.isAfter(renewed.getNotAfter().toInstant())) {
@@ -203,7 +202,7 @@ public final class Renewal {
             throw new IOException(
                     "the issuer's CA is not in " + files.trusted() + " (banyan.security.trusted); add it");
         }
-        replace(files.certificate(), new Signer(own.key(), granted.chain()));
+        replacement.finish(granted.chain());
         LOG.info(
                 "node {} renewed its certificate: serial {}, valid until {}",
                 node,
@@ -212,16 +211,10 @@ public final class Renewal {
         return renewed;
     }
 
-    /** Replaces a certificate file atomically, through any symbolic link. A file that contains the key keeps it. */
-    public static void replace(Path certificateFile, Signer renewed) throws IOException {
-        Path file = certificateFile.toRealPath();
-        SecretFiles.write(PemFile.read(file).hasKey() ? Content.of(file, renewed) : Content.of(file, renewed.chain()));
-    }
-
-    private EnrolResponse.Granted send(IssuerLocation location, Purpose purpose, Signer own, Declaration declaration)
+    private EnrolResponse.Granted send(IssuerLocation location, Purpose purpose, Signer own, Optional<KeyPair> next, Declaration declaration)
             throws IOException {
         byte[] request = EnrolRequest.of(purpose, location.keyId(), node, own, declaration)
-                .encode(own.key());
+                .encode(own.key(), next);
         Function<byte[], EnrolResponse> handler = local;
         EnrolResponse.Granted granted = handler == null
                 ? new IssuerClient(location).request(request)

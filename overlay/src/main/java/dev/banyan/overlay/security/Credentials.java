@@ -57,7 +57,7 @@ final class Credentials {
     /** @throws ConfigException naming the file that is missing or wrong; it counts as unavailable, since an agent may be writing it */
     static Credentials read(Section security, SecuritySettings.Files files) {
         List<X509Certificate> own = certificates(security, "certificate", files.certificate());
-        PrivateKey key = key(security, files.key());
+        PrivateKey key = key(security, files.key(), own);
         List<X509Certificate> chain = CertificateChain.of(key, own)
                 .orElseThrow(() -> security.unavailable(
                         "key",
@@ -83,10 +83,10 @@ final class Credentials {
         throw security.unavailable(key, "must contain PEM certificates, was '" + file + "': " + reason);
     }
 
-    private static PrivateKey key(Section security, Path file) {
+    private static PrivateKey key(Section security, Path file, List<X509Certificate> own) {
         readable(security, "key", file);
         try {
-            return PemFile.read(file).key();
+            return PemFile.read(file).keysFrom(own).get(0).key();
         } catch (IOException e) {
             throw security.unavailable(
                     "key", "must contain an unencrypted PEM private key, was '" + file + "': " + e.getMessage());

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
  * Certificates and keys in PEM (RFC 7468), with whatever stands between them: one file may hold both, in any order. Certificates may also
@@ -167,6 +168,27 @@ public record PemFile(Path file, List<Block> blocks) {
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException("the public key cannot be read: " + NodeTls.reason(e), e);
         }
+    }
+
+    /**
+     * Splits the file before each private key. While a renewal replaces the key, the file has the old and the new one.
+     *
+     * @return first the part with the key of one of the certificates, or else the first part; then all later parts
+     */
+    public List<PemFile> keysFrom(List<X509Certificate> certificates) throws IOException {
+        List<PemFile> parts = IntStream.range(0, blocks.size())
+                .filter(index -> blocks.get(index).isKey())
+                .mapToObj(index -> new PemFile(file, blocks.subList(index, blocks.size())))
+                .toList();
+        if (parts.size() < 2) {
+            return List.of(this);
+        }
+        for (int index = 0; index < parts.size(); index++) {
+            if (CertificateChain.of(parts.get(index).key(), certificates).isPresent()) {
+                return parts.subList(index, parts.size());
+            }
+        }
+        return parts;
     }
 
     /** Whether the file contains a private key. */

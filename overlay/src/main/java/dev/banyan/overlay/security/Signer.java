@@ -21,15 +21,16 @@ public record Signer(PrivateKey key, List<X509Certificate> chain) {
 
     /** Reads a key and its certificates, which may have expired. The message of a failure names the file. */
     public static Signer read(Path keyFile, Path certificateFile) throws IOException {
+        List<X509Certificate> certificates = PemFile.readCertificates(certificateFile);
         PrivateKey key;
         try {
-            key = PemFile.read(keyFile).key();
+            key = PemFile.read(keyFile).keysFrom(certificates).get(0).key();
         } catch (IOException e) {
             throw new IOException("cannot use the key " + keyFile + ": " + SecretFiles.reason(e), e);
         }
         return new Signer(
                 key,
-                CertificateChain.of(key, PemFile.readCertificates(certificateFile))
+                CertificateChain.of(key, certificates)
                         .orElseThrow(() ->
                                 new IOException(keyFile + " does not match the certificate in " + certificateFile)));
     }

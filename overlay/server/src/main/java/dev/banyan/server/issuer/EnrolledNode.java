@@ -6,6 +6,8 @@ import dev.banyan.overlay.security.Revocation;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What the issuer knows of the machine that has a name.
@@ -14,6 +16,7 @@ import java.util.List;
  * @param validFromMillis the start of its latest certificate, since 1970
  * @param token the ID of the token with which it joined; empty if its certificate was imported
  * @param byName whether that token was made for this name
+ * @param first the certificate from which the machine's later ones descend by renewal
  */
 public record EnrolledNode(
         String name,
@@ -22,7 +25,15 @@ public record EnrolledNode(
         long validFromMillis,
         String token,
         boolean byName,
-        Declaration declaration) {
+        Declaration declaration,
+        First first) {
+    /** The key and the start of a machine's first certificate. */
+    public record First(String keyId, long validFromMillis) {
+        static First of(X509Certificate certificate) {
+            return new First(Certificates.keyId(certificate.getPublicKey()), certificate.getNotBefore().toInstant().toEpochMilli());
+        }
+    }
+
     /** A node whose certificate was issued without a token. */
     static EnrolledNode imported(String name, X509Certificate certificate) {
         return new EnrolledNode(
@@ -32,7 +43,7 @@ public record EnrolledNode(
                 certificate.getNotBefore().toInstant().toEpochMilli(),
                 "",
                 false,
-                new Declaration("", List.of()));
+                new Declaration("", List.of()), First.of(certificate));
     }
 
     /** This node with a certificate, which may be the same as before. */
@@ -44,11 +55,29 @@ public record EnrolledNode(
                 Math.max(validFromMillis, certificate.getNotBefore().toInstant().toEpochMilli()),
                 token,
                 byName,
-                declared);
+                declared, first);
+    }
+
+    /** This name on a machine whose certificate does not descend from the registered one. */
+    EnrolledNode startingWith(X509Certificate certificate) {
+        return new EnrolledNode(name, keyId, edge, validFromMillis, token, byName, declaration, First.of(certificate));
     }
 
     /** Whether the revocation covers this machine rather than an earlier one of its name. */
     public boolean isCoveredBy(Revocation revocation) {
+        return isLatestCoveredBy(revocation) || revocation.covers(first.keyId(), Instant.ofEpochMilli(first.validFromMillis()));
+    }
+
+    /** Returns a revocation that also covers the latest certificate, if this machine has renewed since the given one was signed. */
+    public Optional<Revocation> extend(Revocation revocation) {
+        if (!isCoveredBy(revocation) || isLatestCoveredBy(revocation)) {
+            return Optional.empty();
+        }
+        List<String> keys = Stream.concat(revocation.keys().stream(), Stream.of(keyId)).toList();
+        return Optional.of(new Revocation(name, revocation.at(), Instant.ofEpochMilli(validFromMillis), keys, revocation.keptRecords(), revocation.replaced()));
+    }
+
+    private boolean isLatestCoveredBy(Revocation revocation) {
         return revocation.covers(keyId, Instant.ofEpochMilli(validFromMillis));
     }
 }

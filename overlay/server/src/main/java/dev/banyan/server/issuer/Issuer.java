@@ -18,6 +18,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -111,7 +112,7 @@ public final class Issuer {
         try {
             if (request.purpose() != EnrolRequest.Purpose.JOIN) {
                 boolean isKnown = enrolled(request.name())
-                        .filter(node -> node.keyId().equals(Certificates.keyId(request.key())))
+                        .filter(node -> received.hasKey(node.keyId()))
                         .isPresent();
                 return limited(
                         from + " " + (isKnown ? CertificateNames.normalized(request.name()) : "?"),
@@ -192,8 +193,9 @@ public final class Issuer {
                 host.isMember(name),
                 name.equalsIgnoreCase(host.name()),
                 reservedBy(name));
-        JoinRules.Decision decision =
-                JoinRules.decide(token, directory.uses(token), wanted, Certificates.keyId(request.key()), now);
+        Optional<EnrolledNode> same = wanted.enrolled().filter(node -> received.hasKey(node.keyId()));
+        String machine = same.map(EnrolledNode::keyId).orElseGet(() -> Certificates.keyId(request.key()));
+        JoinRules.Decision decision = JoinRules.decide(token, directory.uses(token), wanted, machine, now);
         if (!(decision instanceof JoinRules.Grant grant)) {
             return ((JoinRules.Refuse) decision).response();
         }
@@ -229,7 +231,8 @@ public final class Issuer {
         }
         boolean byName = token.isFor(name)
                 || wanted.enrolled().filter(EnrolledNode::byName).isPresent();
-        save(new EnrolledNode(name, "", false, 0, token.id(), byName, request.declaration())
+        EnrolledNode.First first = same.filter(this::isActive).map(EnrolledNode::first).orElseGet(() -> EnrolledNode.First.of(chain.get(0)));
+        save(new EnrolledNode(name, "", false, 0, token.id(), byName, request.declaration(), first)
                 .with(chain.get(0), request.declaration()));
         LOG.info(
                 "enrolled {} from {} as {} node with token {}{}: serial {}",
@@ -279,37 +282,52 @@ public final class Issuer {
                     "the certificate of " + name + " is not from a CA that the issuer trusts; join again with a token");
         }
         Optional<EnrolledNode> known = enrolled(name);
-        boolean isSuperseded = known.filter(node -> !node.keyId().equals(Certificates.keyId(current.getPublicKey()))
-                        && current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis())
-                .isPresent();
-        if (isSuperseded || !host.trust().covering(current).isEmpty()) {
+        // The registered key is the next one if the response to a renewal was lost.
+        Optional<EnrolledNode> same = known.filter(node -> received.hasKey(node.keyId()));
+        boolean isSuperseded = same.isEmpty()
+                && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis()).isPresent();
+        if (isSuperseded || !same.map(this::isActive).orElse(true) || !host.trust().covering(current).isEmpty()) {
             return denied("the certificate of " + name
                     + " has been revoked or replaced; remove the directory 'identity' in its state directory, and join with a token from 'banyan token create --name "
-                    + name + "'");
+                    + name + " --replace'");
         }
         if (Duration.between(current.getNotAfter().toInstant(), now).compareTo(settings.renewalGrace()) > 0) {
             return denied("the certificate of " + name + " expired at "
                     + current.getNotAfter().toInstant() + ", more than " + Durations.text(settings.renewalGrace())
                     + " ago (banyan.issuer.renewal-grace); run 'banyan join' with a new token");
         }
-        EnrolledNode node = known.orElseGet(() -> EnrolledNode.imported(name, current));
-        List<X509Certificate> chain = request.chain();
-        if (request.purpose() == EnrolRequest.Purpose.RENEW) {
-            chain = authority(now)
-                    .issue(
-                            new CertificateAuthority.Subject(name, request.key(), Certificates.isEdge(current)),
-                            CertificateAuthority.validFrom(
-                                    now,
-                                    settings.certificateLifetime(),
-                                    host.trust().revocationsOf(name)),
-                            now.plus(settings.certificateLifetime()));
-            LOG.info(
-                    "renewed the certificate of {}: serial {}",
-                    name,
-                    chain.get(0).getSerialNumber().toString(16));
-        }
+        EnrolledNode node = same.or(() -> known.map(other -> other.startingWith(current))).orElseGet(() -> EnrolledNode.imported(name, current));
+        List<X509Certificate> chain = request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();
         save(node.with(chain.get(0), request.declaration()));
         return granted(chain, now, List.of());
+    }
+
+    private List<X509Certificate> issueSuccessor(EnrolRequest.Received received, Instant now) throws IOException {
+        EnrolRequest request = received.request();
+        String name = request.name();
+        X509Certificate current = request.chain().get(0);
+        // A certificate supersedes those that start earlier, so it is not backdated beyond its predecessor.
+        Instant afterCurrent = Collections.min(List.of(now, current.getNotBefore().toInstant().plusSeconds(1)));
+        Instant backdated = CertificateAuthority.validFrom(now, settings.certificateLifetime(), host.trust().revocationsOf(name));
+        List<X509Certificate> chain = authority(now).issue(
+                new CertificateAuthority.Subject(name, received.nextKey().orElse(request.key()), Certificates.isEdge(current)),
+                Collections.max(List.of(afterCurrent, backdated)),
+                now.plus(settings.certificateLifetime()));
+        LOG.info("renewed the certificate of {}: serial {}", name, chain.get(0).getSerialNumber().toString(16));
+        return chain;
+    }
+
+    /** Revokes the keys that machines have obtained between the signing of their revocation and its arrival here. */
+    synchronized void extendRevocations() throws IOException {
+        for (EnrolledNode node : nodes.values()) {
+            List<Revocation> known = host.trust().revocationsOf(node.name());
+            for (Revocation revocation : known) {
+                Optional<Revocation> extended = node.extend(revocation);
+                if (extended.isPresent() && !known.contains(extended.get())) {
+                    host.publish(directory.ca().revoke(extended.get()));
+                }
+            }
+        }
     }
 
     /** Read for each request, so that the CA can be rotated without a restart. */

@@ -230,6 +230,10 @@ public record IssuerDirectory(Path path) {
             if (fields.path("format").asInt() != FORMAT) {
                 throw new IOException("it does not have format " + FORMAT);
             }
+            if (type == EnrolledNode.class && fields instanceof ObjectNode node) {
+                // Earlier releases never replace a key. They ignore this field, so the format is the same.
+                node.putIfAbsent("first", node.deepCopy().retain("keyId", "validFromMillis"));
+            }
             return Optional.of(JSON.treeToValue(fields, type));
         } catch (NoSuchFileException e) {
             return Optional.empty();

@@ -5,7 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.EnrolResponse;
 import dev.banyan.overlay.enrol.IssuerLocation;
-import dev.banyan.overlay.enrol.Renewal;
+import dev.banyan.overlay.enrol.KeyReplacement;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
@@ -33,6 +33,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -153,14 +154,14 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             return;
         }
         try {
-            Signer own = Signer.read(files.key(), files.certificate());
+            KeyReplacement replacement = KeyReplacement.begin(files);
             List<X509Certificate> chain = directory.issueOwn(
                     banyan.text("name"),
-                    own.certificate().getPublicKey(),
+                    replacement.requestedKey(),
                     Declaration.of("", banyan),
                     settings.certificateLifetime(),
                     Instant.now());
-            Renewal.replace(files.certificate(), new Signer(own.key(), chain));
+            replacement.finish(chain);
         } catch (IOException e) {
             throw new OverlayException("the issuer cannot renew its own expired certificate: " + e.getMessage(), e);
         }
@@ -180,6 +181,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 announce(host, authority);
             }
             if (!author.equals(maintainedAuthor) || !digest.equals(maintainedDigest)) {
+                Objects.requireNonNull(issuer).extendRevocations();
                 carryOver(host, authority, List.of());
             }
             maintainedAuthor = author;

@@ -124,7 +124,7 @@ public final class RevokeCommand implements Runnable {
         }
         try {
             if (imported != null) {
-                DurableRecord record = read(imported);
+                DurableRecord record = extended(read(imported));
                 submit(node.client(), record);
                 requireCovered(record);
             } else if (name != null && exported != null && caDirectory != null) {
@@ -160,6 +160,19 @@ public final class RevokeCommand implements Runnable {
         }
     }
 
+    /** On the issuer, adds the key that the node has obtained since the revocation was signed, so that the confirmations include it. */
+    private DurableRecord extended(DurableRecord record) throws IOException {
+        IssuerDirectory issuer = IssuerDirectory.in(node.stateDirectory());
+        Revocation revocation = RecordSignatures.revocationIn(record).orElse(null);
+        if (revocation == null || !issuer.exists() || !NodeConfig.isNodeName(revocation.name())) {
+            return record;
+        }
+        // The node verifies the signature first.
+        node.client().revoke(RecordCodec.toText(record));
+        Optional<Revocation> extended = issuer.node(revocation.name()).flatMap(enrolled -> enrolled.extend(revocation));
+        return extended.isPresent() ? RecordSignatures.of(extended.get(), issuer.ca().read().signer()) : record;
+    }
+
     /** The node may have renewed its certificate since the revocation was signed. */
     private void requireCovered(DurableRecord record) throws IOException {
         Revocation revocation = RecordSignatures.revocationIn(record).orElseThrow();
@@ -174,6 +187,10 @@ public final class RevokeCommand implements Runnable {
             throw new CommandFailedException(revocation.name()
                     + " may have a newer certificate from the issuer, which this revocation does not cover; run 'banyan revoke "
                     + revocation.name() + "' on the issuer");
+        }
+        if (!issuer.exists() && IdentityDirectory.in(node.stateDirectory()).issuer().isPresent()) {
+            console.error("warning: if " + revocation.name()
+                    + " has renewed its certificate since the export, its new key is revoked only when the issuer has received this revocation");
         }
     }
 
