@@ -18,8 +18,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongConsumer;
@@ -56,11 +58,18 @@ public final class MailService {
 
     private static final Logger LOG = LoggerFactory.getLogger(MailService.class);
 
+    /** Shorter than the idle timeout of a mail link, but long enough for a full pool to evict the link in between. */
+    private static final long KEEP_ALIVE_NANOS = TimeUnit.SECONDS.toNanos(18);
+
     private final Wiring wiring;
     private final MailLinks links;
     private final SeedCore seeds;
     private final Alarm wake;
     private final Map<String, Session> sessions = new HashMap<>();
+    
+    /** By address in the last call of {@link #keepOpen}: when a message was last sent. */
+    private final Map<String, Long> keptNanos = new HashMap<>();
+
     private volatile boolean stopped;
 
     /** Creates a service that has no links yet. */
@@ -83,6 +92,20 @@ public final class MailService {
     /** Accepts or refuses a mail link that a peer has dialled. */
     public void offered(OfferedLink offered) {
         links.later(() -> links.offered(offered));
+    }
+
+    /** Keeps mail links to these link addresses open, so that records arrive over them. Call it every few seconds. */
+    public void keepOpen(Set<String> addresses) {
+        links.later(() -> tell(now -> {
+            keptNanos.keySet().retainAll(addresses);
+            keptNanos.values().removeIf(sentNanos -> now - sentNanos >= KEEP_ALIVE_NANOS);
+            for (String address : addresses) {
+                if (keptNanos.putIfAbsent(address, now) == null) {
+                    // No search uses the sequence 0, so the response is ignored.
+                    links.send(address, MailCodec.encode(new SeedMessage.Check(0)));
+                }
+            }
+        }));
     }
 
     /** Returns the status; never completes if the node's event loops have stopped. */

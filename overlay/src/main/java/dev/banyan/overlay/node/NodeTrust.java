@@ -10,6 +10,7 @@ import dev.banyan.overlay.enrol.Renewal;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
+import dev.banyan.overlay.mail.MailService;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.node.config.NodeSettings;
@@ -18,6 +19,7 @@ import dev.banyan.overlay.records.RecordFiles;
 import dev.banyan.overlay.records.RecordService;
 import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.RecordVisits;
+import dev.banyan.overlay.records.RevocationPaths;
 import dev.banyan.overlay.records.RevocationSweep;
 import dev.banyan.overlay.records.RevocationSweep.Target;
 import dev.banyan.overlay.records.core.DurableRecord;
@@ -80,11 +82,12 @@ public final class NodeTrust {
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeTrust.class);
 
-    /** For a node whose only neighbours withhold a revocation. Each pull costs a core node one handshake. */
+    /** For a node that all {@link RevocationPaths} have missed. Each pull costs a core node one handshake. */
     private static final Duration PULL_EVERY = Duration.ofMinutes(5);
 
     private static final int CATCH_UP_PEERS_MAX = 4;
     private static final int SWEEPS_MAX = 32;
+    private static final int CONFIRMATION_PEERS_MAX = 16;
 
     private final Wiring wiring;
     private final String self;
@@ -200,15 +203,20 @@ public final class NodeTrust {
         if (wiring.credentials().isEmpty()) {
             return;
         }
-        visitAnchors()
-                .completeOnTimeout(
-                        null, wiring.settings().link().handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
+        visitAnchors().completeOnTimeout(false, wiring.settings().link().handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
-    private CompletableFuture<Void> visitAnchors() {
-        return CompletableFuture.allOf(
-                anchors().stream().limit(CATCH_UP_PEERS_MAX).map(visits::visit).toArray(CompletableFuture<?>[]::new));
+    /** Completes with whether any has responded. */
+    private CompletableFuture<Boolean> visitAnchors() {
+        return anchors().stream()
+                .limit(CATCH_UP_PEERS_MAX)
+                .map(address -> visits.visit(address).thenApply(outcome -> outcome.peer().isPresent()))
+                .reduce(CompletableFuture.completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+    }
+
+    private Stream<RevocationPaths> paths() {
+        return wiring.groups().stream().map(group -> new RevocationPaths(self, group.memberIds(), group::linkAddressOf));
     }
 
     /** The link addresses of the issuer and of core nodes. */
@@ -226,7 +234,13 @@ public final class NodeTrust {
     }
 
     /** Reloads changed certificates, renews them, and pulls records, as far as each is due. Call periodically; does not block. */
-    void maintain(Executor blocking) {
+    void maintain(Executor blocking, MailService mail) {
+        if (wiring.settings().edge().isEdge() && !stopped) {
+            // A task of its own, because a renewal waits for an issuer that may be down.
+            blocking.execute(() -> mail.keepOpen(paths()
+                    .flatMap(group -> group.standby(!wiring.linkAddress().isEmpty(), anchors()).stream())
+                    .collect(Collectors.toSet())));
+        }
         wiring.credentials()
                 .filter(own -> !stopped && maintaining.compareAndSet(false, true))
                 .ifPresent(own -> blocking.execute(() -> {
@@ -295,10 +309,15 @@ public final class NodeTrust {
                             : "node " + self + " cannot revoke itself; run the command on another node"));
         }
         RevocationSweep sweep = sweepOf(record);
+        boolean isNew = tls().filter(own -> !own.trust().revocationsOf(revocation.name()).contains(revocation)).isPresent();
         return records.submit(record).thenCombine(wiring.view().get(), (valid, cluster) -> {
             if (!valid) {
                 throw new OverlayException("the revocation is not signed by a CA in banyan.security.trusted of node "
                         + self + "; use the cluster's CA");
+            }
+            if (isNew && wiring.settings().edge().isEdge()) {
+                // An edge node's targets lack the core nodes outside its groups.
+                var unused = visitAnchors();
             }
             return new Spread(
                     revocation, sweep.advance(targets(revocation), visits::visit), unsupported(cluster, revocation));
@@ -367,16 +386,28 @@ public final class NodeTrust {
 
     private final class Events implements RecordService.Listener {
         @Override
-        public void stored(DurableRecord record, boolean cutsTree) {
-            RecordSignatures.revocationIn(record).ifPresent(revocation -> {
-                if (cutsTree) {
-                    sweepOf(record).advance(targets(revocation), visits::visit);
-                }
-                if (wiring.linkAddress().isEmpty()) {
-                    // No node can dial this one for its confirmation.
-                    var unused = visitAnchors();
-                }
-            });
+        public void revoked(DurableRecord record, Revocation revocation, boolean cutsTree) {
+            // A root has no parent that could take the revocation past it.
+            if (cutsTree || paths().anyMatch(group -> isMember(revocation, group) && group.isSentinel())) {
+                sweepOf(record).advance(targets(revocation), visits::visit);
+            }
+            if (wiring.linkAddress().isEmpty()) {
+                // No node can dial this one for its confirmation.
+                var unused = visitAnchors().thenAccept(responded -> {
+                    if (!responded) {
+                        paths().flatMap(RevocationPaths::peers).distinct().limit(CONFIRMATION_PEERS_MAX).forEach(NodeTrust.this::visit);
+                    }
+                });
+            }
+        }
+
+        /** Excludes replacements, which can occur for a whole fleet at once. */
+        private static boolean isMember(Revocation revocation, RevocationPaths group) {
+            return !revocation.replaced() && group.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(revocation.name()));
+        }
+
+        @Override
+        public void stored(DurableRecord record) {
             if (record.id().isOfAuthority() && record.id().key().equals(IssuerLocation.RECORD_KEY)) {
                 var unused = issuerRecord().thenAccept(winner -> winner.ifPresent(this::announced));
             }

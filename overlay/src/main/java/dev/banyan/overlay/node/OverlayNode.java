@@ -146,14 +146,14 @@ public final class OverlayNode implements Overlay {
                         control::view,
                         groups.values()),
                 records);
+        this.mail = startMail();
         if (credentials.isPresent()) {
             timer.scheduleWithFixedDelay(
-                    () -> trust.maintain(Callbacks.POOL),
+                    () -> trust.maintain(Callbacks.POOL, mail),
                     CertificateWatch.LOOK_EVERY.toMillis(),
                     CertificateWatch.LOOK_EVERY.toMillis(),
                     TimeUnit.MILLISECONDS);
         }
-        this.mail = startMail();
         this.limits = new NodeLimits(
                 settings.link().upLimitBitsPerSecond(),
                 settings.link().downLimitBitsPerSecond(),

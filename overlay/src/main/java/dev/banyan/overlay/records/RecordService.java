@@ -49,12 +49,15 @@ import org.slf4j.LoggerFactory;
 public final class RecordService implements SideChannel {
     /** Receives the service's events on its thread; must not block. */
     public interface Listener {
+        /** A new record has been stored and applied. */
+        void stored(DurableRecord record);
+
         /**
-         * A new record has been stored and applied.
+         * A revocation that was not known under any CA has been stored and applied.
          *
          * @param cutsTree whether it revokes a child of this node, whose subtree can therefore not learn of it through the tree
          */
-        void stored(DurableRecord record, boolean cutsTree);
+        void revoked(DurableRecord record, Revocation revocation, boolean cutsTree);
 
         /** A peer, whose name its link has verified, has stored and applied the records that match. */
         void held(String peer, Predicate<RecordStamp> which);
@@ -305,7 +308,7 @@ public final class RecordService implements SideChannel {
 
         @Override
         public void store(DurableRecord record) {
-            Optional<Revocation> revocation = RecordSignatures.revocationIn(record);
+            Optional<Revocation> revocation = RecordSignatures.revocationIn(record).filter(one -> !tls.orElseThrow().trust().revocationsOf(one.name()).contains(one));
             boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
             // Before the write, so that a slow disk does not delay it.
             revocation.ifPresent(this::apply);
@@ -321,7 +324,10 @@ public final class RecordService implements SideChannel {
                         e.getMessage());
             }
             watcher.accept(record.id(), Optional.of(record));
-            Optional.ofNullable(listener).ifPresent(events -> events.stored(record, cutsTree));
+            Optional.ofNullable(listener).ifPresent(events -> {
+                events.stored(record);
+                revocation.ifPresent(one -> events.revoked(record, one, cutsTree));
+            });
         }
 
         private boolean hasChild(String name) {

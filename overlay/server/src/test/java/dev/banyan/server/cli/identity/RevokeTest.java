@@ -293,4 +293,27 @@ class RevokeTest {
         await().until(() -> group.journal().toString().contains("is no longer in banyan.security.trusted"));
         assertThat(tree(group).parent()).isEmpty();
     }
+
+    @Test
+    @Tag("long")
+    void aNodeThatOnlyDialsOutLearnsThatItsParentIsRevokedWhileNoCoreNodeRuns() throws Exception {
+        cluster.init();
+        String token = cluster.token();
+        for (String name : List.of("thief", "operator", "hidden")) {
+            cluster.join(token, name).succeeds();
+        }
+        cluster.member("thief", "g", "banyan.tree.root-preference=100");
+        cluster.start("operator", "banyan.group=g", "banyan.tree.fan-out=0");
+        OverlayNode hidden = cluster.embed("hidden", "banyan.link.inbound=off");
+        Group group = join(hidden, "g");
+        group.awaitMembers(3, SOON).toCompletableFuture().join();
+        await().until(() -> cluster.at("operator", "members").out().contains("hidden"));
+        assertThat(tree(group).parent()).hasValue("thief");
+        cluster.stop("issuer");
+
+        String ca = cluster.directory("issuer").resolve("state/issuer").toString();
+        assertThat(cluster.at("operator", "revoke", "thief", "--ca", ca).succeeds().out()).contains("confirmed by this node and 1 other");
+
+        assertThat(hidden.trust().tls().orElseThrow().trust().revocationsOf("thief")).hasSize(1);
+    }
 }
