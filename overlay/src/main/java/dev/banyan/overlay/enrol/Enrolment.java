@@ -62,31 +62,33 @@ public final class Enrolment {
                 && identity(banyan).filter(IdentityDirectory::exists).isEmpty();
     }
 
-    /** Replaces the defaults with the values of the stored identity, if there is one and no certificate is configured. Contacts no other node. */
+    /** Replaces the defaults with the values of the stored identity, if there is one and no certificate is configured, and updates its addresses. Contacts no other node. */
     public static Config complete(Config config) {
         Section banyan = Section.at(config, ROOT);
         IdentityDirectory identity =
                 identity(banyan).filter(IdentityDirectory::exists).orElse(null);
-        if (identity == null || hasOwnCertificate(banyan)) {
+        if (identity == null) {
             return config;
         }
-        Config enrolment;
+        Optional<Path> certificate = banyan.section("security").optionalPath("certificate");
+        if (certificate.isPresent() && !(certificate.get().equals(identity.files().certificate()) && identity.hasEnrolment())) {
+            return config;
+        }
         try {
-            enrolment = identity.enrolment();
+            return CurrentAddresses.apply(certificate.isPresent() ? config : withIdentity(config, identity), identity, LocalMachine::routedAddress);
         } catch (IOException e) {
             throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Config withIdentity(Config config, IdentityDirectory identity) throws IOException {
+        Config enrolment = identity.enrolment();
         Config completed = withDefaults(
                 withHosts(config, enrolment.getStringList("edge-seeds")),
                 enrolment.root().unwrapped());
-        try {
-            List<String> deployers = identity.deployers(banyan);
-            if (!deployers.isEmpty()) {
-                completed =
-                        completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, ORIGIN));
-            }
-        } catch (IOException e) {
-            throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
+        List<String> deployers = identity.deployers(Section.at(config, ROOT));
+        if (!deployers.isEmpty()) {
+            completed = completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, ORIGIN));
         }
         SecuritySettings.Files files = identity.files();
         return withDefaults(

@@ -32,6 +32,14 @@ import java.util.function.Consumer;
 public record IdentityDirectory(Path path) {
     private static final int FORMAT = 1;
     private static final String DEPLOYERS = "deployers.conf";
+    private static final String ADDRESS = "address.conf";
+
+    /**
+     * The host that {@code init} or {@code join} has written to the configuration.
+     *
+     * @param detected false if the operator has chosen it
+     */
+    public record Address(String host, boolean detected) {}
 
     /** The identity in that state directory. */
     public static IdentityDirectory in(Path stateDirectory) {
@@ -135,10 +143,29 @@ public record IdentityDirectory(Path path) {
                         Content.of(files().certificate(), granted.chain())));
     }
 
+    /** False if the operator has put certificates from another source here. */
+    boolean hasEnrolment() {
+        return Files.exists(path.resolve("enrolment.conf"));
+    }
+
     /** The settings that the node received when it joined, by their keys below {@code banyan}. */
     public Config enrolment() throws IOException {
         return read("enrolment.conf")
                 .orElseThrow(() -> new IOException(path + " is incomplete; restore it, or remove it and join again"));
+    }
+
+    /** Empty if the node has joined at its first start, or with an earlier release. */
+    public Optional<Address> address() throws IOException {
+        try {
+            return read(ADDRESS).map(config -> new Address(config.getString("host"), config.getBoolean("detected")));
+        } catch (ConfigException e) {
+            throw new IOException("cannot use " + path.resolve(ADDRESS) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Stores the result of {@link #address}. */
+    public void storeAddress(Address address) throws IOException {
+        SecretFiles.write(content(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
     }
 
     /** The issuer, if this node knows one. */

@@ -61,12 +61,15 @@ public final class LocalMachine {
 
     /** The local address from which the first routable peer is reached, else that of the default route, of any interface, or loopback. */
     public static String addressToward(List<String> peers) {
+        return routedAddress(peers).or(() -> anyAddress().map(NetUtil::toAddressString)).orElse(LOOPBACK);
+    }
+
+    /** As {@link #addressToward}, but empty without a route, as before the network is up. */
+    static Optional<String> routedAddress(List<String> peers) {
         return Stream.concat(peers.stream(), ANYWHERE.stream())
                 .flatMap(peer -> sourceAddress(DataAddress.parse(peer)).stream())
                 .findFirst()
-                .or(LocalMachine::anyAddress)
-                .map(NetUtil::toAddressString)
-                .orElse(LOOPBACK);
+                .map(NetUtil::toAddressString);
     }
 
     private static Optional<InetAddress> sourceAddress(InetSocketAddress peer) {

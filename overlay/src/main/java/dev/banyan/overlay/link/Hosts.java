@@ -2,6 +2,9 @@ package dev.banyan.overlay.link;
 
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
+import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** How hosts are written: a host name, an IPv4 address, or an IPv6 address with or without brackets. Resolves no names. */
@@ -45,5 +48,26 @@ public final class Hosts {
     public static boolean isWildcard(String host) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
         return literal == null ? ZEROS.matcher(host).matches() : literal.isAnyLocalAddress();
+    }
+
+    /** Whether this is an IP address that no active interface of this machine has. False for host names, wildcards and loopback addresses. */
+    public static boolean isAbsent(String host) {
+        InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+        if (literal == null || literal.isAnyLocalAddress() || literal.isLoopbackAddress()) {
+            return false;
+        }
+        try {
+            NetworkInterface owner = NetworkInterface.getByInetAddress(literal);
+            return owner == null || !owner.isUp();
+        } catch (SocketException e) {
+            return false;
+        }
+    }
+
+    /** Returns what to do if a node cannot listen because its address {@linkplain #isAbsent is absent}. */
+    public static Optional<String> absenceAdvice(String host) {
+        return Optional.of(host).filter(Hosts::isAbsent)
+                .map(absent -> "this machine does not have the address " + absent
+                        + "; wait for its network, change the address in the configuration, or repeat 'banyan join' or 'banyan init' with --address");
     }
 }

@@ -447,6 +447,7 @@ class PackageDirectionTest {
                         "server.issuer",
                         "overlay",
                         "overlay.enrol",
+                        "overlay.group",
                         "overlay.link",
                         "overlay.member",
                         "overlay.node",

@@ -97,6 +97,7 @@ public final class StandaloneNode implements AutoCloseable {
                 TracingSettings.from(Section.at(settings.config(), "banyan").section("tracing"), System.getenv());
         Optional<IssuerService> issuer =
                 IssuerService.open(Section.at(settings.config(), "banyan").optionalPath("state-directory"));
+        issuer.ifPresent(IssuerService::refuseClone);
         OverlayNode node = OverlayNode.start(settings.config(), issuer.map(EnrolmentPort.class::cast));
         try {
             StandaloneNode standalone = new StandaloneNode(node, server.admin(), settings, process);

@@ -3,10 +3,15 @@ package dev.banyan.server.issuer;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.enrol.Declaration;
+import dev.banyan.overlay.enrol.EnrolException;
 import dev.banyan.overlay.enrol.EnrolResponse;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.IssuerLocation;
 import dev.banyan.overlay.enrol.KeyReplacement;
+import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.EnrolmentPort;
+import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.records.Endorsements;
@@ -137,6 +142,32 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     private static OverlayException failure(IssuerDirectory directory, IOException cause) {
         return new OverlayException("cannot run the issuer in " + directory.path() + ": " + cause.getMessage(), cause);
+    }
+
+    /**
+     * Keeps a clone of the issuer from starting at a newly detected address, where it would attract all renewals. Call before the link port opens.
+     * Blocks.
+     *
+     * @throws OverlayException if the original responds at its last known address
+     */
+    public void refuseClone() {
+        IdentityDirectory identity = IdentityDirectory.in(Objects.requireNonNull(directory.path().getParent()));
+        try {
+            if (identity.address().filter(IdentityDirectory.Address::detected).isEmpty()) {
+                return;
+            }
+            List<String> elsewhere = identity.issuer().stream().flatMap(last -> last.addresses().stream())
+                    .filter(address -> Hosts.isAbsent(DataAddress.parse(address).getHostString())).toList();
+            if (!elsewhere.isEmpty()) {
+                new IssuerClient(directory.at(elsewhere)).probe();
+                throw new IOException("the same issuer is running at " + String.join(", ", elsewhere)
+                        + "; stop it, or if this machine is a clone, delete that directory here and run 'banyan node reset'");
+            }
+        } catch (EnrolException e) {
+            LOG.info("the issuer has a new address; join tokens with the former one no longer work");
+        } catch (IOException e) {
+            throw failure(directory, e);
+        }
     }
 
     /** Renews the certificate of an issuer's own node if it has expired, which must happen before the node starts. Blocks. */

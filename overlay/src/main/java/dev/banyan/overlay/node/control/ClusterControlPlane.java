@@ -6,6 +6,7 @@ import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.admission.ControlGate;
+import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.membership.ControlSystem;
@@ -159,7 +160,7 @@ final class ClusterControlPlane implements ControlPlane {
         return failure instanceof RemoteTransportException
                 ? "its control channel on " + settings.control().requested()
                         + " (banyan.control.host, banyan.control.port): " + cause
-                        + "; choose another address or port, or 0 for any free port"
+                        + "; " + Hosts.absenceAdvice(settings.control().host()).orElse("choose another address or port, or 0 for any free port")
                 : "its ActorSystem: " + cause
                         + "; check banyan.pekko, and that all Pekko modules on the class path have"
                         + " the version that Banyan depends on";

@@ -30,7 +30,7 @@ import picocli.CommandLine.Option;
         name = "init",
         description = {
             "Set up the first node of a cluster.",
-            "Creates a CA, the node's certificate and node.conf. The node is a core node and the issuer, which signs certificates for machines that present a join token. Repeating the command changes nothing."
+            "Creates a CA, the node's certificate and node.conf. The node is a core node and the issuer, which signs certificates for machines that present a join token. Repeating the command changes nothing, unless the machine has lost its address."
         },
         footer = {"banyan init", "banyan init --cluster shop --address 10.0.0.7 --label site=berlin"})
 public final class InitCommand implements Runnable {

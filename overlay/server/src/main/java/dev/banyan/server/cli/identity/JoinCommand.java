@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = {
             "Set up this machine as a node, with a join token.",
-            "Generates a key, obtains a certificate from the issuer, and writes node.conf. The key never leaves this machine. Repeating the command changes nothing, unless the certificate is no longer valid."
+            "Generates a key, obtains a certificate from the issuer, and writes node.conf. The key never leaves this machine. Repeating the command changes nothing, unless the certificate is no longer valid or the machine has lost its address."
         },
         footer = {"banyan join TOKEN", "banyan join --token-file token.txt --name web-1 --label role=web"})
 public final class JoinCommand implements Runnable {

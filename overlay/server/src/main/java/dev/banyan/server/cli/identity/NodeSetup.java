@@ -155,12 +155,11 @@ final class NodeSetup {
      */
     ListenSettings link(List<String> peers) {
         int port = existing.getInt("link.port") == 0 ? LINK_PORT : existing.getInt("link.port");
-        String text = options.address != null ? options.address : existing.getString("link.advertised-host");
-        if (text.isEmpty()) {
-            String configured = existing.getString("link.host");
-            text = Hosts.isWildcard(configured) || configured.equals("127.0.0.1")
-                    ? LocalMachine.addressToward(peers)
-                    : configured;
+        String text = options.address != null ? options.address : configuredHost();
+        if (options.address == null && (text.isEmpty() || (hasLostAddress() && isDetected()))) {
+            text = LocalMachine.addressToward(peers);
+        } else if (options.address == null && hasLostAddress()) {
+            throw new CommandFailedException(Hosts.absenceAdvice(text).orElse(text));
         }
         try {
             boolean hasPort = text.startsWith("[")
@@ -177,6 +176,32 @@ final class NodeSetup {
         throw usage(
                 "--address must be an IP address or host name at which other machines reach this one, optionally with a port, such as 10.0.0.7 or [fd00::7]:7360, was '"
                         + text + "'");
+    }
+
+    /** The host that the file advertises; empty if it names none. */
+    private String configuredHost() {
+        String advertised = existing.getString("link.advertised-host");
+        String host = existing.getString("link.host");
+        return !advertised.isEmpty() || Hosts.isWildcard(host) || host.equals("127.0.0.1") ? advertised : host;
+    }
+
+    private boolean hasLostAddress() {
+        String host = configuredHost();
+        return isConfigured() && host.equals(existing.getString("link.host")) && Hosts.isAbsent(host);
+    }
+
+    /** Earlier releases have not recorded this. Their address counts as chosen until it is lost and the command is repeated without one. */
+    private boolean isDetected() {
+        return options.address == null && (configuredHost().isEmpty() || wasDetected().orElseGet(this::hasLostAddress));
+    }
+
+    private Optional<Boolean> wasDetected() {
+        try {
+            // The record is written first, so an interrupted move leaves the former address in the file.
+            return identity().address().map(address -> address.detected() && (address.host().equals(configuredHost()) || hasLostAddress()));
+        } catch (IOException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     ListenSettings control(ListenSettings link) {
@@ -215,7 +240,7 @@ final class NodeSetup {
         }
         ListenSettings configured = ListenSettings.from(Section.at(existing, "link"));
         ListenSettings asked = link(List.of());
-        boolean sameAddress = options.address == null
+        boolean sameAddress = options.address == null || hasLostAddress()
                 || asked.advertised(asked.port()).equals(configured.advertised(configured.port()));
         if (!sameAddress
                 || !Section.at(existing, "").textsByName("labels").entrySet().containsAll(options.labels.entrySet())) {
@@ -233,7 +258,15 @@ final class NodeSetup {
      */
     void writeConfig(ListenSettings link, boolean isNew, List<String> more) throws IOException {
         Config enrolment = identity().enrolment();
-        if (isConfigured() && !isNew && has(enrolment.withOnlyPath("name")) && has(enrolment.withOnlyPath("cluster"))) {
+        boolean isWritten = isConfigured() && !isNew && has(enrolment.withOnlyPath("name")) && has(enrolment.withOnlyPath("cluster"));
+        IdentityDirectory.Address address = new IdentityDirectory.Address(link.advertisedHost(), isDetected());
+        if (!isWritten || hasLostAddress() || hasGivenAddress()) {
+            identity().storeAddress(address);
+        }
+        if (isWritten) {
+            if (hasLostAddress()) {
+                move(link, address.detected());
+            }
             return;
         }
 
@@ -243,10 +276,7 @@ final class NodeSetup {
         for (String key : List.of("name", "cluster", "role", isEdge ? "edge-seeds" : "seed-nodes")) {
             lines.add(key + " = " + enrolment.getValue(key).render(ConfigRenderOptions.concise()));
         }
-        lines.add(listen("link", link));
-        if (!isEdge) {
-            lines.add(listen("control", control(link)));
-        }
+        lines.addAll(addressLines(link, isEdge, address.detected()));
         if (options.address == null && options.directory == null && existing.getInt("admin.port") == 0) {
             lines.add("admin.port = " + (link.port() + PORT_DISTANCE));
         }
@@ -266,16 +296,47 @@ final class NodeSetup {
                     .collect(Collectors.joining(", ", "deploy.from = [", "]")));
         }
         lines.addAll(more);
-        String text = (Files.exists(file) ? "\n" : "")
-                + "# Written by 'banyan init' or 'banyan join'. The manual's settings reference lists all settings.\n"
-                + lines.stream().collect(Collectors.joining("\n  ", "banyan {\n  ", "\n}\n"));
-        if (!has(ConfigFactory.parseString(text).getConfig("banyan"))) {
-            SecretFiles.refuseForeignLinks(file);
-            // Appended in place, because the operator's file keeps its owner, mode and links.
-            Files.writeString(
-                    file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
-            AtomicFile.at(file).syncName();
+        append(lines);
+    }
+
+    private List<String> addressLines(ListenSettings link, boolean isEdge, boolean isDetected) {
+        List<String> lines = new ArrayList<>();
+        if (isDetected) {
+            lines.add("# This address was detected. If the machine no longer has it, the node detects another when it starts.");
         }
+        lines.add(listen("link", link));
+        if (!isEdge) {
+            lines.add(listen("control", control(link)));
+        }
+        return lines;
+    }
+
+    /** Changes only the addresses, because the operator may have edited the other settings. */
+    private void move(ListenSettings link, boolean isDetected) throws IOException {
+        boolean isEdge = existing.getString("role").equals("edge");
+        List<String> lines = addressLines(link, isEdge, isDetected);
+        if (!isEdge) {
+            ListenSettings before = ListenSettings.from(Section.at(existing, "control"));
+            ListenSettings after = control(link);
+            lines.add(Section.at(existing, "").texts("seed-nodes").stream()
+                    .map(seed -> quoted(seed.equals(before.advertised(before.port())) ? after.advertised(after.port()) : seed))
+                    .collect(Collectors.joining(", ", "seed-nodes = [", "]")));
+        }
+        append(lines);
+    }
+
+    private void append(List<String> lines) throws IOException {
+        if (!has(ConfigFactory.parseString(String.join("\n", lines)))) {
+            append(file, "Written by 'banyan init' or 'banyan join'. The manual's settings reference lists all settings.", lines);
+        }
+    }
+
+    /** Appends lines for the section {@code banyan}. In place, because the operator's file keeps its owner, mode and links. */
+    static void append(Path file, String comment, List<String> lines) throws IOException {
+        String text = (Files.exists(file) ? "\n# " : "# ") + comment + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
+        SecretFiles.refuseForeignLinks(file);
+        Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+        AtomicFile.at(file).syncName();
     }
 
     /** Whether the file already has all these values. */

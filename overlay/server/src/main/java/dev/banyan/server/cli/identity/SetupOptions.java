@@ -20,7 +20,7 @@ public final class SetupOptions {
             names = "--address",
             paramLabel = "HOST[:PORT]",
             description =
-                    "Where other nodes reach this one (default: this machine's network address, port 7360). A core node also uses the port 10 below it.")
+                    "Where other nodes reach this one (default: this machine's network address, which is detected again if it has changed at a start; port 7360). A core node also uses the port 10 below it.")
     @Nullable
     String address;
 

@@ -13,6 +13,7 @@ import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.EnrolRequest;
+import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.node.Nodes;
@@ -324,5 +325,51 @@ class JoinCommandTest {
 
         assertThat(uses(token)).isEqualTo(200);
         cluster.join(token, "one-more").fails("has been used 200 times");
+    }
+
+    /** Rewrites a node's files as if it had joined at an address that the machine has since lost. */
+    private static void loseAddress(String name) throws IOException {
+        String lost = "198.51.100.7";
+        Files.writeString(cluster.config(name), Files.readString(cluster.config(name)).replace("\"127.0.0.1\"", '"' + lost + '"'));
+        IdentityDirectory identity = cluster.identity(name);
+        identity.storeAddress(new IdentityDirectory.Address(lost, identity.address().orElseThrow().detected()));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"edge", "core"})
+    void aDetectedAddressIsDetectedAgainWhenTheNodeStarts(String role) throws IOException {
+        String name = "leased-" + role;
+        cluster.joinIn(name, role.equals("core") ? cluster.token("--core") : cluster.token(), "--name", name).succeeds();
+        loseAddress(name);
+
+        cluster.start(name);
+
+        await().until(() -> cluster.at("issuer", "members").out().contains(name));
+        cluster.stop(name);
+    }
+
+    @Test
+    void aChosenAddressThatIsGoneIsReportedAndCanBeReplaced() throws IOException {
+        String token = cluster.token();
+        cluster.join(token, "fixed").succeeds();
+        loseAddress("fixed");
+
+        assertThatThrownBy(() -> cluster.embed("fixed")).hasMessageContaining("does not have the address 198.51.100.7");
+        cluster.joinIn("fixed", token).fails("does not have the address 198.51.100.7");
+        assertThat(cluster.join(token, "fixed").succeeds().out()).contains("address:  127.0.0.1");
+    }
+
+    @Test
+    void theAddressOfAnEarlierReleaseIsDetectedFromARepeatedJoinOn() throws IOException {
+        String token = cluster.token();
+        cluster.joinIn("upgraded", token, "--name", "upgraded").succeeds();
+        loseAddress("upgraded");
+        Files.delete(cluster.identity("upgraded").path().resolve("address.conf"));
+        assertThat(cluster.settings("upgraded").config().getString("banyan.link.host")).isEqualTo("198.51.100.7");
+
+        assertThat(cluster.joinIn("upgraded", token).succeeds().out()).contains("already joined", "address:  127.0.0.1");
+
+        loseAddress("upgraded");
+        assertThat(cluster.settings("upgraded").config().getString("banyan.link.host")).isEqualTo("127.0.0.1");
     }
 }

@@ -103,14 +103,24 @@ public final class TokenCluster implements AutoCloseable {
         return run(placed(List.of("join", token), name, directory));
     }
 
+    /** Joins without a name or an address, unless the options have them. */
+    Run joinIn(String directory, String token, String... options) throws IOException {
+        assignPorts(directory);
+        return run(List.of("join", token, "--directory", directory(directory).toString()), options);
+    }
+
     /** The ports come from the file, so that parallel tests never get the same one. */
-    private List<String> placed(List<String> command, String name, String directory) throws IOException {
+    private void assignPorts(String directory) throws IOException {
         if (Files.notExists(config(directory))) {
             Files.createDirectories(directory(directory));
             Files.writeString(
                     config(directory),
                     "banyan { link.port = " + FreePorts.next() + ", control.port = " + FreePorts.next() + " }");
         }
+        }
+
+    private List<String> placed(List<String> command, String name, String directory) throws IOException {
+        assignPorts(directory);
         return Stream.concat(
                         command.stream(),
                         Stream.of(
