@@ -12,6 +12,7 @@ import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -43,6 +44,7 @@ public final class Enrolment {
         if (isPending(config, environment)) {
             enrol(config, join);
         }
+        requireJoined(config);
         Config completed = complete(config);
         Section node = Section.at(completed, ROOT);
         Optional<SecuritySettings.Files> files =
@@ -52,6 +54,15 @@ public final class Enrolment {
             renew(node, identity.get(), files.get(), join);
         }
         return completed;
+    }
+
+    /** For a node without a token: throws a {@link com.typesafe.config.ConfigException} if it has been reset, or its join has failed. */
+    public static void requireJoined(Config config) {
+        Section banyan = Section.at(config, ROOT);
+        if (banyan.optionalText("name").isEmpty()
+                && identity(banyan).filter(identity -> Files.exists(identity.path()) && !identity.exists()).isPresent()) {
+            throw banyan.bad("name", "is empty, because this machine has no identity; run 'banyan join', or set " + JoinToken.VARIABLE);
+        }
     }
 
     /** Whether the node has a token, and has yet to obtain its certificate with it. */

@@ -116,7 +116,8 @@ class HelpTest {
     void theSynopsisShowsRequiredOptionsAndOptionalArguments() {
         assertThat(ROOT.descendants().stream().map(CommandHelp::synopsis))
                 .contains(
-                        "banyan node [OPTIONS]",
+                        "banyan node [OPTIONS] [COMMAND]",
+                        "banyan node reset [OPTIONS]",
                         "banyan ask [OPTIONS] TOPIC [TEXT]",
                         "banyan store remove [OPTIONS] ENTRY...",
                         "banyan transfers [OPTIONS] [COMMAND]",

@@ -288,7 +288,7 @@ public final class Issuer {
                 && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis()).isPresent();
         if (isSuperseded || !same.map(this::isActive).orElse(true) || !host.trust().covering(current).isEmpty()) {
             return denied("the certificate of " + name
-                    + " has been revoked or replaced; remove the directory 'identity' in its state directory, and join with a token from 'banyan token create --name "
+                    + " has been revoked or replaced; run 'banyan node reset' there, and join with a token from 'banyan token create --name "
                     + name + " --replace'");
         }
         if (Duration.between(current.getNotAfter().toInstant(), now).compareTo(settings.renewalGrace()) > 0) {

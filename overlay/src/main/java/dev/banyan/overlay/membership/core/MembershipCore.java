@@ -437,7 +437,7 @@ public final class MembershipCore {
             effects.add(
                     new MembershipEffect.GiveUp("another node named " + self.name() + " is running at " + twin.address()
                             + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
-                            + " one"));
+                            + " one; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again"));
         }
     }
 

@@ -265,11 +265,15 @@ public final class NodeConfig {
     private static OverlaySettings checkable(OverlaySettings configured) {
         refuseUnknownKeys(configured.config());
         if (!Enrolment.isPending(configured.config(), System.getenv())) {
+            Enrolment.requireJoined(configured.config());
             return new OverlaySettings(Enrolment.complete(configured.config()));
         }
         JoinToken token = new JoinSettings(banyan(configured).section("join"), System.getenv()).token();
         OverlaySettings named =
                 banyan(configured).optionalText("name").isEmpty() ? configured.withName("any") : configured;
+        for (String host : List.of("banyan.link.host", "banyan.control.host")) {
+            named = named.config().getString(host).isEmpty() ? named.with(host, "localhost") : named;
+        }
         return named.with("banyan.security.insecure", true)
                 .with("banyan.receive.require-signature", false)
                 .with("banyan.edge-seeds", token.issuer().addresses())

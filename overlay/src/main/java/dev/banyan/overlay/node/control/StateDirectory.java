@@ -4,6 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.membership.core.CoreGreeting;
+import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -57,6 +58,17 @@ public final class StateDirectory implements AutoCloseable {
             release(guard, directory);
             throw e;
         }
+    }
+
+    /** As {@link #take}, for a command that may run as root. The node's user can still open the lock files afterwards. */
+    public static StateDirectory borrow(Path directory) throws IOException {
+        for (Path file : List.of(directory.resolve("lock"), directory.resolve("lock.jvm"))) {
+            SecretFiles.refuseForeignLinks(file);
+            if (Files.notExists(file)) {
+                SecretFiles.inheritOwner(Files.createFile(file));
+            }
+        }
+        return take(directory, "");
     }
 
     /**

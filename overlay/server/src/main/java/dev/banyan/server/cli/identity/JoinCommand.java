@@ -103,8 +103,7 @@ public final class JoinCommand implements Runnable {
                     .filter(known -> known.keyId().equals(token.issuer().keyId()))
                     .isEmpty()) {
                 throw new CommandFailedException(
-                        "this machine has joined another issuer, and its identity is never replaced; for a second node, pass --directory and --address, or remove "
-                                + identity.path());
+                        "this machine has joined another issuer, and its identity is never replaced; for a second node, pass --directory and --address, or run 'banyan node reset' first");
             } else {
                 setup.requireUnchanged();
                 obtains = obtains || !identity.isAccepted(token.issuer(), setup.declaration(link));

@@ -233,7 +233,7 @@ final class NodeSetup {
         if (options.name != null && !options.name.equals(name)) {
             throw new CommandFailedException("this machine already has the identity " + name + " in "
                     + identity().path()
-                    + ", which is never replaced; for a second node, also pass --directory and --address");
+                    + ", which is never replaced; if the machine is a clone, run 'banyan node reset' first; for a second node, also pass --directory and --address");
         }
         if (!isConfigured()) {
             return;
@@ -246,7 +246,7 @@ final class NodeSetup {
                 || !Section.at(existing, "").textsByName("labels").entrySet().containsAll(options.labels.entrySet())) {
             throw new CommandFailedException(
                     "node " + name + " is already set up with another address or other labels; edit " + file
-                            + " to change them, or pass --directory for a second node");
+                            + " to change them, or pass --directory for a second node; if the machine is a clone, run 'banyan node reset' first");
         }
     }
 
@@ -307,6 +307,9 @@ final class NodeSetup {
         lines.add(listen("link", link));
         if (!isEdge) {
             lines.add(listen("control", control(link)));
+        } else if (existing.getString("control.host").isEmpty()) {
+            // A reset has cleared it. An edge node does not use it, but it must be valid.
+            lines.add("control.host = " + quoted("127.0.0.1"));
         }
         return lines;
     }

@@ -13,6 +13,7 @@ import dev.banyan.server.cli.LeaveOnSignal;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.Signals;
+import dev.banyan.server.cli.identity.IdentityReset;
 import dev.banyan.server.cli.identity.JoinCommand;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.RoleConverter;
@@ -117,6 +118,20 @@ public final class NodeCommand implements Runnable, OwnLogging {
     public void applyLogging() {
         levelIsConfigured = true;
         LogLevel.info.applyToNode();
+    }
+
+    @Command(
+            name = "reset",
+            description = {
+                "Delete the identity of a cloned machine.",
+                "Deletes the stopped node's key, certificate, pending hooks and knowledge of the cluster, and clears its name and address, so that the machine can join as a new node. Received files, labels and other settings are kept. The original machine is not affected. The command refuses to reset an issuer."
+            },
+            footer = {"banyan node reset", "banyan node reset --config /srv/banyan/node.conf"})
+    void reset(@Option(names = "--config", paramLabel = "FILE", description = "The configuration file (default: the file that 'banyan join' has written).") @Nullable Path file) {
+        if (check || !allOverrides().isEmpty()) {
+            throw new CommandFailedException("'node reset' accepts only --config", ExitCode.USAGE);
+        }
+        new IdentityReset(file == null ? config : file).run(console);
     }
 
     private List<String> allOverrides() {
