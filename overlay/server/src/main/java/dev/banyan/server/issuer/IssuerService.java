@@ -153,7 +153,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     public void refuseClone() {
         IdentityDirectory identity = IdentityDirectory.in(Objects.requireNonNull(directory.path().getParent()));
         try {
-            if (identity.address().filter(IdentityDirectory.Address::detected).isEmpty()) {
+            if (identity.address().filter(address -> address.detected() && Hosts.isAbsent(address.host())).isEmpty()) {
                 return;
             }
             List<String> elsewhere = identity.issuer().stream().flatMap(last -> last.addresses().stream())
@@ -164,7 +164,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                         + "; stop it, or if this machine is a clone, delete that directory here and run 'banyan node reset'");
             }
         } catch (EnrolException e) {
-            LOG.info("the issuer has a new address; join tokens with the former one no longer work");
+            LOG.info("no other issuer responds at the last known address; if that has changed, create new join tokens");
         } catch (IOException e) {
             throw failure(directory, e);
         }

@@ -197,8 +197,7 @@ final class NodeSetup {
 
     private Optional<Boolean> wasDetected() {
         try {
-            // The record is written first, so an interrupted move leaves the former address in the file.
-            return identity().address().map(address -> address.detected() && (address.host().equals(configuredHost()) || hasLostAddress()));
+            return identity().address().map(address -> address.detected() && address.host().equals(configuredHost()));
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
@@ -260,13 +259,14 @@ final class NodeSetup {
         Config enrolment = identity().enrolment();
         boolean isWritten = isConfigured() && !isNew && has(enrolment.withOnlyPath("name")) && has(enrolment.withOnlyPath("cluster"));
         IdentityDirectory.Address address = new IdentityDirectory.Address(link.advertisedHost(), isDetected());
-        if (!isWritten || hasLostAddress() || hasGivenAddress()) {
+        boolean moves = isWritten && hasLostAddress();
+        if (moves) {
+            move(link, address.detected());
+        }
+        if (!isWritten || moves || hasGivenAddress()) {
             identity().storeAddress(address);
         }
         if (isWritten) {
-            if (hasLostAddress()) {
-                move(link, address.detected());
-            }
             return;
         }
 
