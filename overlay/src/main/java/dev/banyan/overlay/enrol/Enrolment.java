@@ -9,10 +9,10 @@ import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.security.SecuritySettings;
-import dev.banyan.overlay.security.Signer;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -44,6 +44,7 @@ public final class Enrolment {
         if (isPending(config, environment)) {
             enrol(config, join);
         }
+        requireJoined(config);
         Config completed = complete(config);
         Section node = Section.at(completed, ROOT);
         Optional<SecuritySettings.Files> files =
@@ -55,6 +56,15 @@ public final class Enrolment {
         return completed;
     }
 
+    /** For a node without a token: throws a {@link com.typesafe.config.ConfigException} if it has been reset, or its join has failed. */
+    public static void requireJoined(Config config) {
+        Section banyan = Section.at(config, ROOT);
+        if (banyan.optionalText("name").isEmpty()
+                && identity(banyan).filter(identity -> Files.exists(identity.path()) && !identity.exists()).isPresent()) {
+            throw banyan.bad("name", "is empty, because this machine has no identity; run 'banyan join', or set " + JoinToken.VARIABLE);
+        }
+    }
+
     /** Whether the node has a token, and has yet to obtain its certificate with it. */
     public static boolean isPending(Config config, Map<String, String> environment) {
         Section banyan = Section.at(config, ROOT);
@@ -63,31 +73,33 @@ public final class Enrolment {
                 && identity(banyan).filter(IdentityDirectory::exists).isEmpty();
     }
 
-    /** Replaces the defaults with the values of the stored identity, if there is one and no certificate is configured. Contacts no other node. */
+    /** Replaces the defaults with the values of the stored identity, if there is one and no certificate is configured, and updates its addresses. Contacts no other node. */
     public static Config complete(Config config) {
         Section banyan = Section.at(config, ROOT);
         IdentityDirectory identity =
                 identity(banyan).filter(IdentityDirectory::exists).orElse(null);
-        if (identity == null || hasOwnCertificate(banyan)) {
+        if (identity == null) {
             return config;
         }
-        Config enrolment;
+        Optional<Path> certificate = banyan.section("security").optionalPath("certificate");
+        if (certificate.isPresent() && !(certificate.get().equals(identity.files().certificate()) && identity.hasEnrolment())) {
+            return config;
+        }
         try {
-            enrolment = identity.enrolment();
+            return CurrentAddresses.apply(certificate.isPresent() ? config : withIdentity(config, identity), identity, LocalMachine::routedAddress);
         } catch (IOException e) {
             throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Config withIdentity(Config config, IdentityDirectory identity) throws IOException {
+        Config enrolment = identity.enrolment();
         Config completed = withDefaults(
                 withHosts(config, enrolment.getStringList("edge-seeds")),
                 enrolment.root().unwrapped());
-        try {
-            List<String> deployers = identity.deployers(banyan);
-            if (!deployers.isEmpty()) {
-                completed =
-                        completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, ORIGIN));
-            }
-        } catch (IOException e) {
-            throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
+        List<String> deployers = identity.deployers(Section.at(config, ROOT));
+        if (!deployers.isEmpty()) {
+            completed = completed.withValue(ROOT + ".deploy.from", ConfigValueFactory.fromAnyRef(deployers, ORIGIN));
         }
         SecuritySettings.Files files = identity.files();
         return withDefaults(
@@ -187,7 +199,7 @@ public final class Enrolment {
                 return;
             }
             try {
-                renewal.renew(Signer.read(files.key(), files.certificate()), files, declaration(banyan));
+                renewal.renew(files, declaration(banyan));
             } catch (EnrolException e) {
                 if (!join.hasToken() || !files.equals(identity.files())) {
                     throw e;

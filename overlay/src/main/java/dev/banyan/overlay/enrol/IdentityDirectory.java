@@ -32,6 +32,14 @@ import java.util.function.Consumer;
 public record IdentityDirectory(Path path) {
     private static final int FORMAT = 1;
     private static final String DEPLOYERS = "deployers.conf";
+    private static final String ADDRESS = "address.conf";
+
+    /**
+     * The host that {@code init} or {@code join} has written to the configuration.
+     *
+     * @param detected false if the operator has chosen it
+     */
+    public record Address(String host, boolean detected) {}
 
     /** The identity in that state directory. */
     public static IdentityDirectory in(Path stateDirectory) {
@@ -49,17 +57,26 @@ public record IdentityDirectory(Path path) {
         return Files.exists(files().certificate());
     }
 
-    /** Returns the node's key, which is generated once, so that a repeated request costs no further use of a token. */
+    /** Returns the node's key, which is generated only if there is none, so that a repeated request costs no further use of a token. */
     public KeyPair keys() throws IOException {
         Path file = files().key();
         if (!Files.exists(file)) {
             SecretFiles.write(Content.of(file, Certificates.newKeys()));
         }
         try {
-            return PemFile.read(file).keyPair();
+            return PemFile.read(file).keysFrom(chain()).get(0).keyPair();
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + SecretFiles.reason(e), e);
         }
+    }
+
+    /** The issuer knows the node only by this key if its response to a renewal was lost. */
+    private Optional<KeyPair> nextKeys() throws IOException {
+        return KeyReplacement.pending(files().key(), chain());
+    }
+
+    private List<X509Certificate> chain() throws IOException {
+        return exists() ? PemFile.readCertificates(files().certificate()) : List.of();
     }
 
     /** The node's certificate. */
@@ -78,7 +95,7 @@ public record IdentityDirectory(Path path) {
             throws IOException {
         KeyPair keys = keys();
         byte[] request =
-                EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate());
+                EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate(), nextKeys());
         EnrolResponse.Granted granted = new IssuerClient(token.issuer())
                 .request(request, patience, why -> notes.accept(why + "; retrying for " + Durations.text(patience)));
         store(name, granted, token.issuer(), declaration);
@@ -96,7 +113,7 @@ public record IdentityDirectory(Path path) {
                                     enrolment().getString("name"),
                                     own,
                                     declaration)
-                            .encode(own.key()));
+                            .encode(own.key(), nextKeys()));
             remember(issuer, declaration);
             // The issuer may have moved while this node was off.
             remember(issuer);
@@ -126,10 +143,29 @@ public record IdentityDirectory(Path path) {
                         Content.of(files().certificate(), granted.chain())));
     }
 
+    /** False if the operator has put certificates from another source here. */
+    boolean hasEnrolment() {
+        return Files.exists(path.resolve("enrolment.conf"));
+    }
+
     /** The settings that the node received when it joined, by their keys below {@code banyan}. */
     public Config enrolment() throws IOException {
         return read("enrolment.conf")
                 .orElseThrow(() -> new IOException(path + " is incomplete; restore it, or remove it and join again"));
+    }
+
+    /** Empty if the node has joined at its first start, or with an earlier release. */
+    public Optional<Address> address() throws IOException {
+        try {
+            return read(ADDRESS).map(config -> new Address(config.getString("host"), config.getBoolean("detected")));
+        } catch (ConfigException e) {
+            throw new IOException("cannot use " + path.resolve(ADDRESS) + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Stores the result of {@link #address}. */
+    public void storeAddress(Address address) throws IOException {
+        SecretFiles.write(content(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
     }
 
     /** The issuer, if this node knows one. */

@@ -73,6 +73,7 @@ public final class StandaloneNode implements AutoCloseable {
             startIssuer(
                     () -> IssuerService.open(node.settings().stateDirectory()),
                     ServerSettings.from(settings).issuer());
+            reloadRecords();
             return report;
         });
         this.ended = node.ended();
@@ -96,6 +97,7 @@ public final class StandaloneNode implements AutoCloseable {
                 TracingSettings.from(Section.at(settings.config(), "banyan").section("tracing"), System.getenv());
         Optional<IssuerService> issuer =
                 IssuerService.open(Section.at(settings.config(), "banyan").optionalPath("state-directory"));
+        issuer.ifPresent(IssuerService::refuseClone);
         OverlayNode node = OverlayNode.start(settings.config(), issuer.map(EnrolmentPort.class::cast));
         try {
             StandaloneNode standalone = new StandaloneNode(node, server.admin(), settings, process);
@@ -126,6 +128,11 @@ public final class StandaloneNode implements AutoCloseable {
             opened.ifPresent(service -> service.start(node, group, settings));
             issuer = opened;
         }
+    }
+
+    private synchronized void reloadRecords() {
+        issuer.ifPresent(IssuerService::maintain);
+        node.trust().importRecords();
     }
 
     private synchronized void closeServices() {

@@ -3,12 +3,18 @@ package dev.banyan.server.issuer;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.enrol.Declaration;
+import dev.banyan.overlay.enrol.EnrolException;
 import dev.banyan.overlay.enrol.EnrolResponse;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.IssuerLocation;
-import dev.banyan.overlay.enrol.Renewal;
+import dev.banyan.overlay.enrol.KeyReplacement;
+import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.EnrolmentPort;
+import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.records.Endorsements;
 import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.RevocationSweep;
 import dev.banyan.overlay.records.core.DurableRecord;
@@ -30,7 +36,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -40,7 +48,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -61,6 +68,12 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
 
     /** Null until the node has started. */
     private volatile @Nullable Issuer issuer;
+
+    // Guarded by this object.
+    private @Nullable NodeHost nodeHost;
+    private String maintainedDigest = "";
+    private String maintainedAuthor = "";
+    private String lastProblem = "";
 
     private IssuerService(IssuerDirectory directory) throws IOException {
         this.directory = directory;
@@ -98,17 +111,21 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
      *
      * @throws OverlayException if it cannot start
      */
-    public void start(OverlayNode node, GroupMember group, IssuerSettings settings) {
+    public synchronized void start(OverlayNode node, GroupMember group, IssuerSettings settings) {
         try {
             if (node.trust().tls().isEmpty() || node.settings().edge().isEdge()) {
                 throw new IOException("it must be a core node with certificates");
             }
             NodeHost host = new NodeHost(node, group);
             Issuer started = new Issuer(directory, settings, host, InstantSource.system());
-            boolean hasMoved = announce(node, host);
+            Signer authority = directory.ca().read().signer();
+            carryOver(host, authority, directory.ca().revocations().load());
+            boolean hasMoved = announce(host, authority);
 
+            maintainedAuthor = RecordSignatures.authorOf(authority.certificate());
+            nodeHost = host;
             issuer = started;
-            node.trust().serve(this, request -> started.handle("this node", request), () -> targets(started));
+            node.trust().serve(this, request -> started.handle("this node", request), () -> targets(started), this::maintain);
             if (hasMoved) {
                 // Nodes of other groups would keep asking the former address.
                 targets(started).forEach(target -> target.address().ifPresent(node.trust()::visit));
@@ -127,6 +144,32 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         return new OverlayException("cannot run the issuer in " + directory.path() + ": " + cause.getMessage(), cause);
     }
 
+    /**
+     * Keeps a clone of the issuer from starting at a newly detected address, where it would attract all renewals. Call before the link port opens.
+     * Blocks.
+     *
+     * @throws OverlayException if the original responds at its last known address
+     */
+    public void refuseClone() {
+        IdentityDirectory identity = IdentityDirectory.in(Objects.requireNonNull(directory.path().getParent()));
+        try {
+            if (identity.address().filter(address -> address.detected() && Hosts.isAbsent(address.host())).isEmpty()) {
+                return;
+            }
+            List<String> elsewhere = identity.issuer().stream().flatMap(last -> last.addresses().stream())
+                    .filter(address -> Hosts.isAbsent(DataAddress.parse(address).getHostString())).toList();
+            if (!elsewhere.isEmpty()) {
+                new IssuerClient(directory.at(elsewhere)).probe();
+                throw new IOException("the same issuer is running at " + String.join(", ", elsewhere)
+                        + "; stop it, or if this machine is a clone, delete that directory here and run 'banyan node reset'");
+            }
+        } catch (EnrolException e) {
+            LOG.info("no other issuer responds at the last known address; if that has changed, create new join tokens");
+        } catch (IOException e) {
+            throw failure(directory, e);
+        }
+    }
+
     /** Renews the certificate of an issuer's own node if it has expired, which must happen before the node starts. Blocks. */
     public static void renewExpired(Config config, IssuerSettings settings) {
         Section banyan = Section.at(config, "banyan");
@@ -142,43 +185,68 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             return;
         }
         try {
-            Signer own = Signer.read(files.key(), files.certificate());
+            KeyReplacement replacement = KeyReplacement.begin(files);
             List<X509Certificate> chain = directory.issueOwn(
                     banyan.text("name"),
-                    own.certificate().getPublicKey(),
+                    replacement.requestedKey(),
                     Declaration.of("", banyan),
                     settings.certificateLifetime(),
                     Instant.now());
-            Renewal.replace(files.certificate(), new Signer(own.key(), chain));
+            replacement.finish(chain);
         } catch (IOException e) {
             throw new OverlayException("the issuer cannot renew its own expired certificate: " + e.getMessage(), e);
         }
     }
 
-    /**
-     * Publishes the issuer's location, and the revocations that the node lacks or has only under a former CA.
-     *
-     * @return whether the location is new
-     */
-    private boolean announce(OverlayNode node, NodeHost host) throws IOException {
-        Signer authority = directory.ca().read().signer();
-        List<DurableRecord> known = await(node.trust().records().query(RecordTable::all));
-        String author = RecordSignatures.authorOf(authority.certificate());
-        Set<String> signed = known.stream()
-                .filter(record -> record.id().author().equals(author))
-                .map(record -> record.id().key())
-                .collect(Collectors.toSet());
-        for (DurableRecord record : Stream.concat(known.stream(), directory.ca().revocations().load().stream())
-                .toList()) {
+    /** Signs what new nodes need after a change of the CA or of the records. A failure is logged once, and the next call retries. Blocks. */
+    public synchronized void maintain() {
+        NodeHost host = nodeHost;
+        if (host == null || host.node().isStopped()) {
+            return;
+        }
+        try {
+            Signer authority = directory.ca().read().signer();
+            String author = RecordSignatures.authorOf(authority.certificate());
+            String digest = await(host.node().trust().records().query(RecordTable::digest));
+            if (!author.equals(maintainedAuthor)) {
+                announce(host, authority);
+            }
+            if (!author.equals(maintainedAuthor) || !digest.equals(maintainedDigest)) {
+                Objects.requireNonNull(issuer).extendRevocations();
+                carryOver(host, authority, List.of());
+            }
+            maintainedAuthor = author;
+            maintainedDigest = digest;
+            lastProblem = "";
+        } catch (IOException e) {
+            if (!lastProblem.equals(e.getMessage())) {
+                lastProblem = String.valueOf(e.getMessage());
+                LOG.warn("the issuer cannot sign records with the CA in {}, and keeps trying: {}", directory.path(), lastProblem);
+            }
+        }
+    }
+
+    /** @param archived the revocations in the CA's directory, which the node may lack */
+    private static void carryOver(NodeHost host, Signer authority, List<DurableRecord> archived) throws IOException {
+        Set<Revocation> enforced = new HashSet<>(host.trust().revocations());
+        for (DurableRecord record : archived) {
             Optional<Revocation> revocation = RecordSignatures.revocationIn(record);
-            if (revocation.isPresent() && signed.add(record.id().key())) {
+            if (revocation.isPresent() && enforced.add(revocation.get())) {
                 host.publish(RecordSignatures.of(revocation.get(), authority));
             }
         }
+        for (DurableRecord record : Endorsements.missing(await(host.node().trust().records().query(RecordTable::all)), authority)) {
+            host.publish(record);
+        }
+    }
+
+    /** Publishes the issuer's location, and returns whether it is new or was known only under a former CA. */
+    private boolean announce(NodeHost host, Signer authority) throws IOException {
+        OverlayNode node = host.node();
+        String author = RecordSignatures.authorOf(authority.certificate());
         byte[] location = directory.at(List.of(node.dataAddress())).encode();
         Optional<DurableRecord> last = await(node.trust().issuerRecord());
-        if (!signed.contains(IssuerLocation.RECORD_KEY)
-                || last.filter(record -> Arrays.equals(record.body(), location)).isEmpty()) {
+        if (last.filter(record -> record.id().author().equals(author) && Arrays.equals(record.body(), location)).isEmpty()) {
             // An issuer that was restored from a backup may not know the last sequence.
             long sequence = Math.max(
                     System.currentTimeMillis(),

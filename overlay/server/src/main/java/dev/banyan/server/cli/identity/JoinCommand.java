@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
         name = "join",
         description = {
             "Set up this machine as a node, with a join token.",
-            "Generates a key, obtains a certificate from the issuer, and writes node.conf. The key never leaves this machine. Repeating the command changes nothing, unless the certificate is no longer valid."
+            "Generates a key, obtains a certificate from the issuer, and writes node.conf. The key never leaves this machine. Repeating the command changes nothing, unless the certificate is no longer valid or the machine has lost its address."
         },
         footer = {"banyan join TOKEN", "banyan join --token-file token.txt --name web-1 --label role=web"})
 public final class JoinCommand implements Runnable {
@@ -103,8 +103,7 @@ public final class JoinCommand implements Runnable {
                     .filter(known -> known.keyId().equals(token.issuer().keyId()))
                     .isEmpty()) {
                 throw new CommandFailedException(
-                        "this machine has joined another issuer, and its identity is never replaced; for a second node, pass --directory and --address, or remove "
-                                + identity.path());
+                        "this machine has joined another issuer, and its identity is never replaced; for a second node, pass --directory and --address, or run 'banyan node reset' first");
             } else {
                 setup.requireUnchanged();
                 obtains = obtains || !identity.isAccepted(token.issuer(), setup.declaration(link));
