@@ -1,7 +1,7 @@
 package dev.banyan.overlay;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The result of a dry run of a deployment.
@@ -23,8 +23,10 @@ public record DeploymentPlan(
         List<String> offline,
         List<String> refusing,
         List<String> notes) {
-/** Returns the note that names the members that a changed selector adds and drops; empty if the selector does not change. */
-public Optional<String> selectorChange() {
-return notes.stream().filter(note -> note.startsWith("the selector of ")).findFirst();
-}
+    /** Returns the note that names the members that a changed selector adds and drops; empty if the selector does not change. */
+    public Optional<String> selectorChange() {
+        return notes.stream()
+                .filter(note -> note.startsWith("the selector of "))
+                .findFirst();
+    }
 }

@@ -37,16 +37,16 @@ public record DeploymentStatus(
     }
 
     /** Returns the name without the environment, as members store it. */
-public String plainName() {
-return name.split("/", 2)[0];
-}
+    public String plainName() {
+        return name.split("/", 2)[0];
+    }
 
-/** Returns the environment; empty for the default one. */
-public String environment() {
-return name.contains("/") ? name.split("/", 2)[1] : "";
-}
+    /** Returns the environment; empty for the default one. */
+    public String environment() {
+        return name.contains("/") ? name.split("/", 2)[1] : "";
+    }
 
-/** The states of a member. */
+    /** The states of a member. */
     public enum MemberState {
         /** The member runs the version and has passed its health gate. */
         CURRENT,
@@ -79,16 +79,15 @@ return name.contains("/") ? name.split("/", 2)[1] : "";
      * @param detail the cause of a failure, drift, refusal or delay
      * @param output the last lines of its failed hook or health check
      */
-    public record Member(
-            String name, MemberState state, String version, String detail, List<String> output) {
+    public record Member(String name, MemberState state, String version, String detail, List<String> output) {
         public Member {
             output = List.copyOf(output);
         }
 
         /** Returns whether the member is {@code FAILED} only because its health check fails now, after the rollout. It is current again when a check passes. */
-public boolean unhealthy() {
-return state == MemberState.FAILED && detail.startsWith("unhealthy: ");
-}
+        public boolean unhealthy() {
+            return state == MemberState.FAILED && detail.startsWith("unhealthy: ");
+        }
     }
 
     /**

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import java.util.ArrayList;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
@@ -193,7 +194,8 @@ final class DeployedName {
         if (versions.current()
                 .filter(current -> current.number() == version.number())
                 .isEmpty()) {
-            link(version, content, intent);
+new SharedPaths(version.directory()).linkProvisionally(new SharedStorage(path(), opener), sharedPaths(version, content, intent), versions.current());
+version.exposeFile(content.file());
         }
         return version.linkTarget();
     }
@@ -205,41 +207,58 @@ final class DeployedName {
                         "version " + idOf(content).shortText() + " of " + path() + " has been deleted"));
     }
 
-    /** Links the version's own shared paths, and those that are shared now, which an earlier version or another deployer may not know. */
-    private void link(StoredVersion version, Content content, Intent intent) throws IOException {
-        Optional<StoredVersion> running = versions.current();
-        SharedPaths paths = new SharedPaths(version.directory());
-        SharedStorage storage = new SharedStorage(path(), opener);
-        boolean isNew = intent.kind() == Intent.Kind.DEPLOY && intent.desired().equals(content);
-        Sharing all = Sharing.NONE.share(content.shared());
-        if (content.file().isEmpty()) {
-            List<String> linked = running.isEmpty()
-                    ? List.of()
-                    : new SharedPaths(running.get().directory()).linked();
-            all = all.share(Sharing.minus(linked, intent.sharing().unshared()))
-                    .share(
-                            intent.kind() == Intent.Kind.ROLLBACK
-                                    ? intent.sharing().shared()
-                                    : List.of());
-        }
-        try {
-            paths.link(storage, all.shared(), running);
-        } catch (IOException e) {
-            if (isNew || all.shared().equals(content.shared())) {
-                throw e;
-            }
-            // A rollback must work on a full disk. The next deployment links the paths again, and merges their data.
-            LOG.warn(
-                    "cannot link {} into {}: {}",
-                    Sharing.minus(all.shared(), content.shared()),
-                    version.directory(),
-                    e.toString());
-            paths.link(storage, content.shared(), running);
-        }
-        version.exposeFile(content.file());
-    }
+    /** The version's own shared paths, and those that are shared now, which an earlier version or another deployer may not know. */
+private List<String> sharedPaths(StoredVersion version, Content content, Intent intent) throws IOException {
+if (!content.file().isEmpty()) {
+return List.of();
+}
+Optional<StoredVersion> running = versions.current();
+List<String> inherited = new ArrayList<>(Sharing.minus(running.isEmpty() ? List.of() : new SharedPaths(running.get().directory()).linked(), intent.sharing().unshared()));
+if (isReturn(content, intent)) {
+inherited.addAll(new SharedPaths(version.directory()).linked());
+inherited.addAll(intent.kind() == Intent.Kind.ROLLBACK ? intent.sharing().shared() : List.of());
+inherited.removeIf(path -> !hasRoomFor(version, path));
+}
+Sharing all = Sharing.NONE.share(content.shared());
+for (String path : inherited) {
+all = all.share(List.of(path));
+}
+return all.shared();
+}
 
-    /** A rollback must work on a full disk. */
+private static boolean isReturn(Content content, Intent intent) {
+return intent.kind() != Intent.Kind.DEPLOY || !intent.desired().equals(content);
+}
+
+private static boolean hasRoomFor(StoredVersion version, String path) {
+try {
+SharedPaths.requireParents(version.files(), List.of(path));
+return true;
+} catch (StoreException e) {
+LOG.warn("{} runs without a path that later versions share: {}", version.directory(), e.getMessage());
+return false;
+}
+}
+
+private void link(StoredVersion version, Content content, Intent intent) throws IOException {
+SharedPaths paths = new SharedPaths(version.directory());
+SharedStorage storage = new SharedStorage(path(), opener);
+List<String> all = sharedPaths(version, content, intent);
+List<String> own = Sharing.NONE.share(paths.linked()).share(content.shared()).shared();
+try {
+paths.link(storage, all, versions.current());
+} catch (IOException e) {
+if (!isReturn(content, intent) || all.equals(own)) {
+throw e;
+}
+// A rollback must work on a full disk. The next deployment links the paths again, and merges their data.
+LOG.warn("cannot link {} into {}: {}", Sharing.minus(all, own), version.directory(), e.toString());
+paths.link(storage, own, versions.current());
+}
+version.exposeFile(content.file());
+}
+
+/** A rollback must work on a full disk. */
     private void record(StoredVersion version, VersionMetadata metadata) {
         try {
             versions.rewrite(version, metadata);

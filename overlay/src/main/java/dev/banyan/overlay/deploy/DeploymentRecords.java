@@ -30,9 +30,6 @@ import org.slf4j.LoggerFactory;
 /** The ledgers in a node's durable records, for all its groups. Thread-safe; only {@link #write} and {@link #renewSignatures} block. */
 public final class DeploymentRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentRecords.class);
-    /** The deployments of unauthorised authors are only displayed, so only this many of their records are decoded. */
-    private static final int FOREIGN_MAX = 256;
-
     private final String self;
     private final DeploySettings settings;
     private final RecordService service;
@@ -48,10 +45,8 @@ public final class DeploymentRecords {
     /** The records of the authorised authors and of this node. */
     private final LedgerIndex index = new LedgerIndex();
 
-    /** The other records; cleared when one of them changes. Guarded by {@code this}. */
-    private SoftReference<LedgerIndex> foreign = new SoftReference<>(null);
-
-    private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
+    private final ForeignLedgers foreign = new ForeignLedgers();
+private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
 
     /** @param stored the records with which the service has started */
     public DeploymentRecords(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
@@ -78,11 +73,11 @@ public final class DeploymentRecords {
         }
         record.ifPresentOrElse(stored -> records.put(id, stored), () -> records.remove(id));
         if (isTrusted(id.author())) {
-            index.put(id, record.flatMap(stored -> decode(stored, true)))
+            index.put(id, record.flatMap(DeploymentRecords::decode))
                     .forEach(name ->
                             listeners.getOrDefault(name.group(), ignored -> {}).accept(name.name()));
         } else {
-            foreign.clear();
+            foreign.changed(id, record);
         }
     }
 
@@ -97,14 +92,13 @@ public final class DeploymentRecords {
         return author.equals(self) || settings.follows(author);
     }
 
-    private static Optional<LedgerCodec.Entry> decode(DurableRecord record, boolean warns) {
+    private static Optional<LedgerCodec.Entry> decode(DurableRecord record) {
         try {
             return Optional.of(LedgerCodec.decode(record.body()));
         } catch (IllegalArgumentException e) {
-            if (warns) {
+            
                 LOG.warn("ignoring the deployment record {}: {}", record, e.getMessage());
-            }
-            return Optional.empty();
+return Optional.empty();
         }
     }
 
@@ -134,23 +128,9 @@ public final class DeploymentRecords {
 
     /** The ledgers to display: for each environment the trusted one or, if there is none, whatever other nodes have written. */
     SortedMap<String, Ledger> displayed(String group, String name) {
-        SortedMap<String, Ledger> all = foreign().ledgers(group, name, id -> true);
+        SortedMap<String, Ledger> all = foreign.index().ledgers(group, name, id -> true);
         all.putAll(trusted(group, name));
         return all;
-    }
-
-    private synchronized LedgerIndex foreign() {
-        LedgerIndex known = foreign.get();
-        if (known != null) {
-            return known;
-        }
-        LedgerIndex fresh = new LedgerIndex();
-        records.values().stream()
-                .filter(record -> !isTrusted(record.id().author()))
-                .limit(FOREIGN_MAX)
-                .forEach(record -> fresh.put(record.id(), decode(record, false)));
-        foreign = new SoftReference<>(fresh);
-        return fresh;
     }
 
     /** The names with a trusted ledger or tombstone. */
@@ -165,14 +145,14 @@ public final class DeploymentRecords {
 
     /** The deployments with a record to display, sorted. */
     List<DeploymentKey> displayedKeys(String group) {
-        return Stream.concat(index.keys(group).stream(), foreign().keys(group).stream())
+        return Stream.concat(index.keys(group).stream(), foreign.index().keys(group).stream())
                 .distinct()
                 .sorted()
                 .toList();
     }
 
     private LedgerIndex.Slot slot(String group, DeploymentKey key) {
-        return index.slot(self, group, key, ownKeys.size() < RecordTable.QUOTA)
+        return index.slot(self, group, key, ownKeys.size() < RecordTable.QUOTA, foreign::index)
                 .orElseThrow(
                         () -> new OverlayException(
                                 "cannot record " + key + ": " + self + " has reached its limit of " + RecordTable.QUOTA

@@ -69,20 +69,24 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
     }
 
     /** Parses a name in the form of {@link DeploymentStatus#name}; empty if it has no valid environment. */
-private static Optional<DeploymentKey> qualified(String name) {
-try {
-return Optional.of(DeploymentKey.decode(name)).filter(key -> !key.environment().isEmpty());
-} catch (IllegalArgumentException e) {
-return Optional.empty();
-}
-}
+    private static Optional<DeploymentKey> qualified(String name) {
+        try {
+            return Optional.of(DeploymentKey.decode(name))
+                    .filter(key -> !key.environment().isEmpty());
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
 
-/** The deployment that a command changes. */
+    /** The deployment that a command changes. */
     private DeploymentKey changed(String name) {
-if (name.contains("/")) {
-return qualified(name).filter(key -> isIncluded(key.environment()))
-.orElseThrow(() -> new OverlayException("there is no deployment named " + name + named.map(one -> " in the environment " + Environments.text(one)).orElse("")));
-}
+        if (name.contains("/")) {
+            return qualified(name)
+                    .filter(key -> isIncluded(key.environment()))
+                    .orElseThrow(() -> new OverlayException("there is no deployment named " + name
+                            + named.map(one -> " in the environment " + Environments.text(one))
+                                    .orElse("")));
+        }
         List<String> candidates = named.map(List::of).orElseGet(() -> known(name));
         if (candidates.size() > 1) {
             throw ambiguous(name);
@@ -188,7 +192,10 @@ return qualified(name).filter(key -> isIncluded(key.environment()))
 
     @Override
     public boolean isDeployed(String name) {
-        return qualified(name).map(key -> isIncluded(key.environment()) && context.trusted(key).live().isPresent()).orElseGet(() -> live(context.trusted(name)).stream().anyMatch(this::isIncluded));
+        return qualified(name)
+                .map(key -> isIncluded(key.environment())
+                        && context.trusted(key).live().isPresent())
+                .orElseGet(() -> live(context.trusted(name)).stream().anyMatch(this::isIncluded));
     }
 
     @Override

@@ -100,11 +100,15 @@ final class LedgerCodec {
     }
 
     static Entry decode(byte[] body) {
+return decode(body, INFLATED_BYTES_MAX);
+}
+
+static Entry decode(byte[] body, int inflatedBytesMax) {
         FieldReader outer = new FieldReader(body);
         if (!outer.text().equals(FORMAT)) {
             throw new IllegalArgumentException("its format is unknown; upgrade Banyan");
         }
-        FieldReader in = new FieldReader(inflate(outer.bytes()));
+        FieldReader in = new FieldReader(inflate(outer.bytes(), inflatedBytesMax));
         return LedgerExtension.read(
                 in,
                 in.text(),
@@ -312,9 +316,9 @@ final class LedgerCodec {
         }
     }
 
-    private static byte[] inflate(byte[] bytes) {
+    private static byte[] inflate(byte[] bytes, int bytesMax) {
         try (InputStream in = new InflaterInputStream(new ByteArrayInputStream(bytes))) {
-            return in.readNBytes(INFLATED_BYTES_MAX);
+            return in.readNBytes(bytesMax);
         } catch (IOException e) {
             throw new IllegalArgumentException("it cannot be decompressed", e);
         }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import java.util.function.Supplier;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.digest.Sha256;
@@ -111,14 +112,14 @@ final class LedgerIndex {
      * stale copy of that record has a lower sequence, so it cannot bring the deployment back.
      *
      * @param mayAdd whether the author is below its quota
+ * @param foreign the records of authors that this node does not follow, but other members may
      */
-    synchronized Optional<Slot> slot(String author, String group, DeploymentKey key, boolean mayAdd) {
+    Optional<Slot> slot(String author, String group, DeploymentKey key, boolean mayAdd, Supplier<LedgerIndex> foreign) {
+Map<RecordId, LedgerCodec.Entry> own = entriesOf(author);
         List<Slot> reusable = new ArrayList<>();
-        for (Map.Entry<RecordId, LedgerCodec.Entry> record : entries.entrySet()) {
+        for (Map.Entry<RecordId, LedgerCodec.Entry> record : own.entrySet()) {
             LedgerCodec.Entry entry = record.getValue();
-            if (!record.getKey().author().equals(author)) {
-                continue;
-            }
+            
             if (entry.group().equals(group) && entry.key().equals(key)) {
                 return Optional.of(new Slot(record.getKey().key(), entry.tombstones()));
             }
@@ -132,27 +133,38 @@ final class LedgerIndex {
                                             entry.tombstones().stream())
                                     .toList())));
         }
-        if (mayAdd && !entries.containsKey(new RecordId(author, homeKey(group, key)))) {
+        if (mayAdd && !own.containsKey(new RecordId(author, homeKey(group, key)))) {
             return Optional.of(new Slot(homeKey(group, key), List.of()));
         }
         return reusable.stream()
                 .sorted(Comparator.comparingLong(
                         slot -> slot.tombstones().get(0).createdMillis()))
-                .map(slot -> trimmed(author, slot))
+                .map(slot -> trimmed(slot, one -> overrides(one, author) || foreign.get().overrides(one, author)))
+// Unauthorised authors must not be able to block all records.
+.map(slot -> trimmed(slot, one -> overrides(one, author)))
                 .filter(slot -> LedgerCodec.fits(slot.tombstones()))
                 .findFirst();
     }
 
-    /** Drops the oldest tombstones that do not fit, except those that override another author's record. */
-    private Slot trimmed(String author, Slot slot) {
-        List<Tombstone> kept = new ArrayList<>(slot.tombstones());
-        for (int index = kept.size() - 1; index > 0 && !LedgerCodec.fits(kept); index--) {
-            Tombstone oldest = kept.get(index);
-            if (heads(oldest.group(), oldest.key(), id -> !id.author().equals(author)).stream()
-                    .allMatch(head -> head.intent().removes() || head.intent().number() > oldest.number())) {
-                kept.remove(index);
-            }
-        }
-        return new Slot(slot.key(), kept);
-    }
+    private synchronized Map<RecordId, LedgerCodec.Entry> entriesOf(String author) {
+Map<RecordId, LedgerCodec.Entry> own = new TreeMap<>(entries);
+own.keySet().removeIf(id -> !id.author().equals(author));
+return own;
+}
+
+/** Whether another author's record would bring the deployment back without the tombstone. */
+private boolean overrides(Tombstone tombstone, String author) {
+return heads(tombstone.group(), tombstone.key(), id -> !id.author().equals(author)).stream().anyMatch(head -> !head.intent().removes() && head.intent().number() <= tombstone.number());
+}
+
+/** Drops the oldest tombstones that do not fit and are not needed. */
+private static Slot trimmed(Slot slot, Predicate<Tombstone> isNeeded) {
+List<Tombstone> kept = new ArrayList<>(slot.tombstones());
+for (int index = kept.size() - 1; index > 0 && !LedgerCodec.fits(kept); index--) {
+if (!isNeeded.test(kept.get(index))) {
+kept.remove(index);
+}
+}
+return new Slot(slot.key(), kept);
+}
 }

@@ -100,7 +100,7 @@ final class MemberPrograms {
 
     private void run(Follower.Program hook, Invocation invocation, Consumer<HookRun> done) {
         LOG.info("running the {} hook for {}", DeploySettings.key(hook), versions.path());
-        context.storage().hooks().runUnrecorded(command(hook), invocation, run -> {
+        context.storage().hooks().runLifecycle(command(hook), invocation, run -> {
             if (!run.worked()) {
                 LOG.warn(
                         "the {} hook for {} failed (exit code {}): {}",

@@ -207,7 +207,8 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                                 DeploymentStatus.MemberState.valueOf(
                                         report.state().name()),
                                 report.version(),
-                                (report.is(Report.Flag.UNHEALTHY) ? "unhealthy: " : "") + report.detail(), report.output()));
+                                (report.is(Report.Flag.UNHEALTHY) ? "unhealthy: " : "") + report.detail(),
+                                report.output()));
             }
         });
         return List.copyOf(members.values());

@@ -234,36 +234,33 @@ public final class Hooks implements AutoCloseable {
      * @param told receives the result, unless the node stops first; must not block
      */
     public void check(List<String> command, Invocation invocation, Consumer<HookRun> told) {
-        runOnce(HookProcess.Role.HEALTH_CHECK, command, CHECK_TIMEOUT, invocation, told);
-    }
+        deployedRuns.execute(() -> runOnce(HookProcess.Role.HEALTH_CHECK, command, invocation, UUID.randomUUID().toString()).ifPresent(told));
+}
 
-    /** Runs another hook of a deployment, without a record. The result is reported as for {@link #check}. */
-    public void runUnrecorded(List<String> command, Invocation invocation, Consumer<HookRun> told) {
-        runOnce(HookProcess.Role.HOOK, command, settings.timeout(), invocation, told);
-    }
+/** Runs another hook of a deployment. If the node dies, its next start ends the hook. The result is reported as for {@link #check}. */
+public void runLifecycle(List<String> command, Invocation invocation, Consumer<HookRun> told) {
+String run = UUID.randomUUID().toString();
+HookRecord note = new HookRecord(HookRecord.FORMAT, invocation.target.toString(), HookRecord.DEPLOYMENT + run, invocation.source, invocation.version, 0, false, run, Optional.empty());
+// Through the desk, which ends the hooks of the previous start first.
+desk.execute(() -> deployedRuns.execute(() -> {
+writeIfPossible(note);
+runOnce(HookProcess.Role.HOOK, command, invocation, run).ifPresent(result -> {
+notes.remove(note);
+told.accept(result);
+});
+}));
+}
 
-    private void runOnce(
-            HookProcess.Role role,
-            List<String> command,
-            Duration timeout,
-            Invocation invocation,
-            Consumer<HookRun> told) {
-        deployedRuns.execute(() -> {
-            try {
-                execute(new HookProcess(
-                                role,
-                                command,
-                                environment(invocation, UUID.randomUUID().toString()),
-                                timeout,
-                                invocation::isCancelled))
-                        .ifPresent(told);
-            } catch (IOException e) {
-                told.accept(HookRun.failed("it did not run: " + e, List.of()));
-            }
-        });
-    }
+private Optional<HookRun> runOnce(HookProcess.Role role, List<String> command, Invocation invocation, String run) {
+try {
+Duration timeout = role == HookProcess.Role.HOOK ? settings.timeout() : CHECK_TIMEOUT;
+return execute(new HookProcess(role, command, environment(invocation, run), timeout, invocation::isCancelled));
+} catch (IOException e) {
+return Optional.of(HookRun.failed("it did not run: " + e, List.of()));
+}
+}
 
-    /** It did not get its name. */
+/** It did not get its name. */
     public void forget(Owed owed) {
         desk.execute(() -> notes.remove(owed.note));
     }
@@ -354,7 +351,11 @@ public final class Hooks implements AutoCloseable {
         Invocation invocation =
                 deployed.orElseGet(() -> new Invocation(note.source(), note.path(), note.version(), Map.of()));
         try {
-            begun(note.begun(run), deployed.isPresent());
+            if (deployed.isPresent()) {
+writeIfPossible(note.begun(run));
+} else {
+notes.write(note.begun(run));
+}
             // What has worked before is undone by this run, perhaps.
             removeOthersThatHaveEnded(note);
             HookProcess process = new HookProcess(
@@ -375,13 +376,11 @@ public final class Hooks implements AutoCloseable {
     }
 
     /** A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
-    private void begun(HookRecord note, boolean isDeployed) throws IOException {
+    private void writeIfPossible(HookRecord note) {
         try {
             notes.write(note);
         } catch (IOException e) {
-            if (!isDeployed) {
-                throw e;
-            }
+            
             LOG.warn("cannot record the hook for {}; running it nevertheless: {}", note.target(), e.toString());
         }
     }

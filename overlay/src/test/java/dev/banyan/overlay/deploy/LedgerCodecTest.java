@@ -1,11 +1,9 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.deploy.core.Sharing;
-import dev.banyan.overlay.deploy.core.StableVersions;
-import dev.banyan.overlay.deploy.core.Assignment;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.deploy.core.Assignment;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Failure;
 import dev.banyan.overlay.deploy.core.Generation;
@@ -13,6 +11,8 @@ import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Sharing;
+import dev.banyan.overlay.deploy.core.StableVersions;
 import dev.banyan.overlay.deploy.core.Strategy;
 import dev.banyan.overlay.deploy.core.Targets;
 import dev.banyan.overlay.deploy.core.Tickets;
@@ -118,19 +118,39 @@ class LedgerCodecTest {
     }
 
     /** Has every field of format 2, and a generation without them. */
-private static LedgerCodec.Entry extended() {
-Generation plain = generation(2, content("v2", "logs"), 3);
-Progress progress = plain.progress();
-Intent.Details details = new Intent.Details(new StableVersions(List.of(new Assignment("role=web", content("v1"), "f1", List.of("zone=a")))), "f2", "role=web", true, new Sharing(List.of("logs"), List.of("cache")));
-Generation head = new Generation(plain.intent().with(STRATEGY.withBake(Duration.ofMinutes(5)), details),
-progress.with(new Migration(Migration.State.RUNNING, "web-1", 1)).with(progress.targets().withSwitched(List.of(progress.targets().missed().lastKey()))));
-return new LedgerCodec.Entry("main", new DeploymentKey("shop", "live"), entry(1, 0).ledger().with(head),
-List.of(new Tombstone("main", new DeploymentKey("preview", ""), 2, "0123456789abcdef", true, "build-1", 1, "role=web")));
-}
+    private static LedgerCodec.Entry extended() {
+        Generation plain = generation(2, content("v2", "logs"), 3);
+        Progress progress = plain.progress();
+        Intent.Details details = new Intent.Details(
+                new StableVersions(List.of(new Assignment("role=web", content("v1"), "f1", List.of("zone=a")))),
+                "f2",
+                "role=web",
+                true,
+                new Sharing(List.of("logs"), List.of("cache")));
+        Generation head = new Generation(
+                plain.intent().with(STRATEGY.withBake(Duration.ofMinutes(5)), details),
+                progress.with(new Migration(Migration.State.RUNNING, "web-1", 1))
+                        .with(progress.targets()
+                                .withSwitched(
+                                        List.of(progress.targets().missed().lastKey()))));
+        return new LedgerCodec.Entry(
+                "main",
+                new DeploymentKey("shop", "live"),
+                entry(1, 0).ledger().with(head),
+                List.of(new Tombstone(
+                        "main",
+                        new DeploymentKey("preview", ""),
+                        2,
+                        "0123456789abcdef",
+                        true,
+                        "build-1",
+                        1,
+                        "role=web")));
+    }
 
-@Test
-void aStoredRecordOfFormatTwoIsReadWhole() {
-assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode("""
+    @Test
+    void aStoredRecordOfFormatTwoIsReadWhole() {
+        assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode("""
                 AAAAE2Jhbnlhbi1kZXBsb3ltZW50IDEAAAKjeJzVVUtPFEEQnl1YwGAi0ZO39S6x348DZg+gMTELQTl4sx9V7MSVIYBAPHk08eif
                 8V9w8AfohcT4D7zZze7AzmDiwQtW0unqrsd8Vf1VpiiK+beu3CuK4tbhqNp/NC6PIR26xUTyvkKawtLdwvrG1vPNV0lb9O/KcVyl
                 RdH5dHY+ykG9J+VpP3stHVRjWDsBn/QBeiJi8MpqAiLwSI3mESTFKJ0kUXsvlOfccEq5IkwpGbgkEATxEq0lOYeUhkGK9SJ6BWi4
@@ -142,10 +162,10 @@ assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode("""
                 fbqSf6Fgt76/6WS6AIt0CnfhfbUHa27SkfnP34vmUHax8TPoFNfJ2AsujKD5Do0mdqYpl3eGL3a2tja3X26s/6Hx9c9scf8Ajks4
                 menrCqGM52KMdT7ViNn/aqIvU1zi/A1VY0zF
                 """))).isEqualTo(extended());
-assertThat(LedgerCodec.decode(LedgerCodec.encode(extended()))).isEqualTo(extended());
-}
+        assertThat(LedgerCodec.decode(LedgerCodec.encode(extended()))).isEqualTo(extended());
+    }
 
-@Test
+    @Test
     void aFullHistorySurvivesEncoding() {
         assertThat(LedgerCodec.decode(LedgerCodec.encode(entry(20, 100)))).isEqualTo(entry(20, 100));
     }

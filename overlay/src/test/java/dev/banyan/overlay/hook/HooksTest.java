@@ -1,8 +1,5 @@
 package dev.banyan.overlay.hook;
 
-import java.util.Map;
-import java.util.HashMap;
-import java.util.ArrayList;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -18,7 +15,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
@@ -282,36 +282,38 @@ class HooksTest {
         assertThat(goodVersions).containsExactly("second");
     }
 
-private CompletableFuture<HookRun> deployed(Invocation invocation) throws IOException {
-CompletableFuture<HookRun> end = new CompletableFuture<>();
-hooks.runDeployed("run", invocation, Files.createDirectories(invocation.target), end::complete);
-return end;
-}
+    private CompletableFuture<HookRun> deployed(Invocation invocation) throws IOException {
+        CompletableFuture<HookRun> end = new CompletableFuture<>();
+        hooks.runDeployed("run", invocation, Files.createDirectories(invocation.target), end::complete);
+        return end;
+    }
 
-@Test
-void theHookOfADeploymentRunsEvenIfItCannotBeRecorded() throws Exception {
-Files.createFile(target("notes"));
-begin(SOON, "echo $BANYAN_ROLLBACK");
+    @Test
+    void theHookOfADeploymentRunsEvenIfItCannotBeRecorded() throws Exception {
+        Files.createFile(target("notes"));
+        begin(SOON, "echo $BANYAN_ROLLBACK");
 
-assertThat(deployed(new Invocation("build", target("shop"), "1", Map.of("BANYAN_ROLLBACK", "true")))).succeedsWithin(SOON).isEqualTo(HookRun.ended(0, List.of("true")));
-}
+        assertThat(deployed(new Invocation("build", target("shop"), "1", Map.of("BANYAN_ROLLBACK", "true"))))
+                .succeedsWithin(SOON)
+                .isEqualTo(HookRun.ended(0, List.of("true")));
+    }
 
-@Test
-void hooksThatHangDelayNoOtherDeploymentAndEndWhenTheyAreCancelled() throws Exception {
-begin(SOON.multipliedBy(2), "trap '' TERM; env -i sleep 600 & echo $! >$BANYAN_PATH.pid; wait");
-Map<Invocation, CompletableFuture<HookRun>> runs = new HashMap<>();
-List<ProcessHandle> children = new ArrayList<>();
-for (int number = 0; number < 6; number++) {
-String name = "app-" + number;
-Invocation invocation = new Invocation("build", target(name), "1", Map.of());
-runs.put(invocation, deployed(invocation));
-String pid = await().until(() -> read(name + ".pid"), text -> text.endsWith("\n"));
-children.add(ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow());
-}
+    @Test
+    void hooksThatHangDelayNoOtherDeploymentAndEndWhenTheyAreCancelled() throws Exception {
+        begin(SOON.multipliedBy(2), "trap '' TERM; env -i sleep 600 & echo $! >$BANYAN_PATH.pid; wait");
+        Map<Invocation, CompletableFuture<HookRun>> runs = new HashMap<>();
+        List<ProcessHandle> children = new ArrayList<>();
+        for (int number = 0; number < 6; number++) {
+            String name = "app-" + number;
+            Invocation invocation = new Invocation("build", target(name), "1", Map.of());
+            runs.put(invocation, deployed(invocation));
+            String pid = await().until(() -> read(name + ".pid"), text -> text.endsWith("\n"));
+            children.add(ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow());
+        }
 
-runs.keySet().forEach(Invocation::cancel);
+        runs.keySet().forEach(Invocation::cancel);
 
-runs.values().forEach(run -> assertThat(run).succeedsWithin(SOON).matches(result -> !result.worked()));
-assertThat(children).allMatch(child -> child.info().command().isEmpty());
-}
+        runs.values().forEach(run -> assertThat(run).succeedsWithin(SOON).matches(result -> !result.worked()));
+        assertThat(children).allMatch(child -> child.info().command().isEmpty());
+    }
 }

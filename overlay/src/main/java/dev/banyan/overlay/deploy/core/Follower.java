@@ -197,7 +197,7 @@ public final class Follower {
         switcher.checked(nowNanos, number, result);
     }
 
-    /** @param isKnown false if the migration was ended before it could report its outcome */
+    /** The migration has ended. Its outcome is not known if it was killed. */
     public void migrated(Result result, boolean isKnown) {
         migrator.ended(result, isKnown);
     }

@@ -182,8 +182,10 @@ final class AdminConnection {
                         + ", which belongs to another node or to an earlier run of this one; check that "
                         + address.config() + " is the configuration of the node at that address");
             }
-            return new CommandFailedException("the node at " + address.hostAndPort() + " returned an error: "
-                    + Json.read(body, ErrorBody.class).error());
+            String error = Json.read(body, ErrorBody.class).error();
+boolean isOlder = error.startsWith("unknown parameter") || error.startsWith("the body has an unknown field");
+return new CommandFailedException("the node at " + address.hostAndPort()
++ (isOlder ? " is older than this command; upgrade or restart it. It" : "") + " returned an error: " + error);
         } catch (IOException e) {
             return notANode(status, e);
         }

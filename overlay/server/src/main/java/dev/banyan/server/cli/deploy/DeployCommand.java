@@ -83,7 +83,12 @@ public final class DeployCommand implements Runnable {
         Path path = path(project.flatMap(ProjectFile::path));
         String deployed =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
-        project.ifPresent(found -> environment = found.applyTo(spec, environment));
+        // Anything else that is deployed from the repository must not replace the application.
+boolean isImplied = name == null && !path.endsWith(deployed) && project.filter(found -> found.path().map(usual -> !usual.equals(path)).orElse(environment == null)).isPresent();
+if (isImplied) {
+throw new ParameterException(spec.commandLine(), "the project file describes " + deployed + ", and " + path + " is not its 'path'; add --name to say what it is");
+}
+project.ifPresent(found -> environment = found.applyTo(spec, environment));
         DeployOptions options = arguments.options(spec, directories::options);
         DeploymentClient client = node.client().deployments().in(environment);
         arguments.execute(
@@ -104,12 +109,6 @@ public final class DeployCommand implements Runnable {
                     spec.commandLine(),
                     "FILE must be a directory or a file, was '" + file + "'; use . for the working directory");
         }
-        Path path = file.toAbsolutePath().normalize();
-        if (name == null && build.filter(usual -> !usual.equals(path)).isPresent()) {
-            throw new ParameterException(
-                    spec.commandLine(),
-                    "the project file deploys " + build.get() + ", not " + path + "; add --name to say what it is");
-        }
-        return path;
-    }
+        return file.toAbsolutePath().normalize();
+}
 }

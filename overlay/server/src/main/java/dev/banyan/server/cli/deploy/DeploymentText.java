@@ -167,7 +167,7 @@ final class DeploymentText {
                                 : " (stable: " + version(generation.stableVersion()) + ")")));
         rows.add(List.of(
                 "generation",
-                generation.number() + ": " + generation.action() + " of " + version(generation.version()) + " by "
+                generation.number() + ": " + generation.action() + (generation.action().equals("rollback") ? " to " : " of ") + version(generation.version()) + " by "
                         + generation.author() + " at " + generation.created()));
         rows.add(List.of("message", generation.message()));
         rows.add(List.of("where", generation.selector()));

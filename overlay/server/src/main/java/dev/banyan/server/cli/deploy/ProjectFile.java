@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.deploy;
 
+import java.io.UncheckedIOException;
+import java.io.IOException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -81,7 +83,7 @@ record ProjectFile(Path file, Config config) {
         }
     }
 
-    /** Outside a repository, parent directories are not searched, because other users may write there. */
+    /** Other users may write to parent directories, so a file there must be in the same repository and have the same owner. */
     static Optional<Path> search(Path directory) {
         List<Path> upwards =
                 Stream.iterate(directory, Objects::nonNull, Path::getParent).toList();
@@ -91,9 +93,16 @@ record ProjectFile(Path file, Config config) {
         return upwards.stream()
                 .limit(below == upwards.size() ? 1 : below + 1)
                 .map(one -> one.resolve(NAME))
-                .filter(Files::exists)
-                .findFirst();
-    }
+                .filter(file -> Files.exists(file) && (directory.equals(file.getParent()) || haveSameOwner(file, directory))).findFirst();
+}
+
+private static boolean haveSameOwner(Path one, Path other) {
+try {
+return Files.getOwner(one).equals(Files.getOwner(other));
+} catch (IOException e) {
+throw new UncheckedIOException(e);
+}
+}
 
     static ProjectFile read(Path file) {
         ProjectFile project = new ProjectFile(

@@ -198,6 +198,8 @@ Files.writeString(upload, "photo");
 
 cluster.run("rollback", "data").succeeds();
 assertThat(upload).exists();
+cluster.deploy(cluster.build("data", "worse", "hook", "exit 1"), "--where", "stage=test", "--unshare", "uploads").fails("rolled back");
+assertThat(upload).exists();
 cluster.run("deployments", "remove", "data").succeeds();
 assertThat(deploy("data", "3", "test").succeeds().err()).contains("still shared");
 assertThat(upload).exists();
@@ -229,6 +231,19 @@ assertThat(steps("live-1", "steps")).containsExactly(
 "before-rollout 3 default false previous", "before-switch 2 default false previous", "after-healthy 2 default false previous",
 "before-switch 2 default true previous", "after-healthy 1 default true previous");
 assertThat(steps("live-2", "steps")).noneMatch(step -> step.startsWith("before-rollout"));
+}
+
+@Test
+void aMigrationChangesTheDataInUseWhenAPathIsSharedForTheFirstTime() throws IOException {
+deploy("table", "1", "test").succeeds();
+Path database = Files.writeString(cluster.received("test-1", "table/app.db"), "rows\n");
+Files.writeString(root.resolve("table.before-rollout"), "echo migrated >>$BANYAN_PATH/app.db");
+Files.writeString(root.resolve("table.before-switch"), "echo written >>$BANYAN_PATH/app.db");
+
+deploy("table", "2", "test", "--shared", "app.db").succeeds();
+
+assertThat(database).hasContent("rows\nmigrated\nwritten");
+assertThat(database.toRealPath()).isEqualTo(cluster.received("test-1", "table.shared/app.db").toRealPath());
 }
 
 @Test
