@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
@@ -77,7 +78,7 @@ class MachineLifecycleTest {
 
     private void rollBack(String at, int targets) {
         awaitTargets(at, targets);
-        await().until(() -> cluster.at(at, "deployments", "shop").out().contains(targets + " current"));
+        await().until(() -> new ObjectMapper().readTree(cluster.at(at, "deployments", "shop", "--json").out()).at("/counts/CURRENT").asInt() == targets);
         cluster.at(at, "rollback", "shop").succeeds();
     }
 
