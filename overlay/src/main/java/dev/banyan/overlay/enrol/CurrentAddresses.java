@@ -16,7 +16,8 @@ final class CurrentAddresses {
     private static final String ORIGIN = "detected at startup";
     private static final String SEED_NODES = "banyan.seed-nodes";
     private static final String EDGE_SEEDS = "banyan.edge-seeds";
-    private static final List<String> HOSTS = List.of("banyan.link.host", "banyan.link.advertised-host", "banyan.control.host", "banyan.control.advertised-host");
+    private static final List<String> HOSTS = List.of(
+            "banyan.link.host", "banyan.link.advertised-host", "banyan.control.host", "banyan.control.advertised-host");
 
     private CurrentAddresses() {}
 
@@ -25,11 +26,14 @@ final class CurrentAddresses {
      *
      * @param detector returns the local address toward some peers
      */
-    static Config apply(Config config, IdentityDirectory identity, Function<List<String>, Optional<String>> detector) throws IOException {
+    static Config apply(Config config, IdentityDirectory identity, Function<List<String>, Optional<String>> detector)
+            throws IOException {
         List<String> seeds = identity.enrolment().getStringList("edge-seeds");
         List<String> issuer = identity.issuer().map(IssuerLocation::addresses).orElse(List.of());
-        List<String> peers = Stream.concat(issuer.stream(), seeds.stream()).distinct().toList();
-        boolean hasIssuerMoved = !seeds.containsAll(issuer) && config.getAnyRef(EDGE_SEEDS).equals(seeds);
+        List<String> peers =
+                Stream.concat(issuer.stream(), seeds.stream()).distinct().toList();
+        boolean hasIssuerMoved =
+                !seeds.containsAll(issuer) && config.getAnyRef(EDGE_SEEDS).equals(seeds);
         Config current = hasIssuerMoved ? with(config, EDGE_SEEDS, peers) : config;
         return identity.address()
                 .filter(address -> address.detected() && Hosts.isAbsent(address.host()))
@@ -45,7 +49,12 @@ final class CurrentAddresses {
         // The first seed founds the cluster, and recognises itself by its address.
         String before = controlAddress(config);
         String after = controlAddress(moved);
-        return with(moved, SEED_NODES, Section.at(config, "banyan").texts("seed-nodes").stream().map(seed -> seed.equals(before) ? after : seed).toList());
+        return with(
+                moved,
+                SEED_NODES,
+                Section.at(config, "banyan").texts("seed-nodes").stream()
+                        .map(seed -> seed.equals(before) ? after : seed)
+                        .toList());
     }
 
     private static String controlAddress(Config config) {

@@ -55,7 +55,9 @@ public record EnrolRequest(
     public record Received(EnrolRequest request, Optional<PublicKey> nextKey, BooleanSupplier isSigned) {
         /** Whether the sender claims to have the key with this ID. */
         public boolean hasKey(String keyId) {
-            return Stream.concat(Stream.of(request.key()), nextKey.stream()).map(Certificates::keyId).anyMatch(keyId::equals);
+            return Stream.concat(Stream.of(request.key()), nextKey.stream())
+                    .map(Certificates::keyId)
+                    .anyMatch(keyId::equals);
         }
     }
 
@@ -87,16 +89,15 @@ public record EnrolRequest(
 
     /** Signs and encodes the request of a node that may be replacing its key. Earlier releases ignore the fields of the next key. */
     public byte[] encode(PrivateKey signer, Optional<KeyPair> next) {
-        FieldWriter fields = declaration
-                .write(new FieldWriter()
-                        .text(TAG)
-                        .text(purpose.name())
-                        .text(issuerKeyId)
-                        .text(name)
-                        .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
-                        .bytes(key.getEncoded())
-                        .text(tokenId)
-                        .text(secret));
+        FieldWriter fields = declaration.write(new FieldWriter()
+                .text(TAG)
+                .text(purpose.name())
+                .text(issuerKeyId)
+                .text(name)
+                .list(chain, (out, one) -> out.bytes(Certificates.encode(one)))
+                .bytes(key.getEncoded())
+                .text(tokenId)
+                .text(secret));
         next.ifPresent(keys -> fields.bytes(keys.getPublic().getEncoded()));
         byte[] statement = fields.toBytes();
         FieldWriter signed = new FieldWriter().bytes(statement).bytes(Signer.sign(signer, statement));
@@ -126,7 +127,10 @@ public record EnrolRequest(
         }
         PublicKey next = p256(in.bytes());
         byte[] nextSignature = outer.bytes();
-        return new Received(request, Optional.of(next), () -> Signer.verifies(key, statement, signature) && Signer.verifies(next, statement, nextSignature));
+        return new Received(
+                request,
+                Optional.of(next),
+                () -> Signer.verifies(key, statement, signature) && Signer.verifies(next, statement, nextSignature));
     }
 
     private static PublicKey p256(byte[] encoded) {

@@ -60,8 +60,12 @@ public final class Enrolment {
     public static void requireJoined(Config config) {
         Section banyan = Section.at(config, ROOT);
         if (banyan.optionalText("name").isEmpty()
-                && identity(banyan).filter(identity -> Files.exists(identity.path()) && !identity.exists()).isPresent()) {
-            throw banyan.bad("name", "is empty, because this machine has no identity; run 'banyan join', or set " + JoinToken.VARIABLE);
+                && identity(banyan)
+                        .filter(identity -> Files.exists(identity.path()) && !identity.exists())
+                        .isPresent()) {
+            throw banyan.bad(
+                    "name",
+                    "is empty, because this machine has no identity; run 'banyan join', or set " + JoinToken.VARIABLE);
         }
     }
 
@@ -82,11 +86,15 @@ public final class Enrolment {
             return config;
         }
         Optional<Path> certificate = banyan.section("security").optionalPath("certificate");
-        if (certificate.isPresent() && !(certificate.get().equals(identity.files().certificate()) && identity.hasEnrolment())) {
+        if (certificate.isPresent()
+                && !(certificate.get().equals(identity.files().certificate()) && identity.hasEnrolment())) {
             return config;
         }
         try {
-            return CurrentAddresses.apply(certificate.isPresent() ? config : withIdentity(config, identity), identity, LocalMachine::routedAddress);
+            return CurrentAddresses.apply(
+                    certificate.isPresent() ? config : withIdentity(config, identity),
+                    identity,
+                    LocalMachine::routedAddress);
         } catch (IOException e) {
             throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
         }

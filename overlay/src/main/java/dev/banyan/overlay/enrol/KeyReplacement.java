@@ -81,6 +81,10 @@ public record KeyReplacement(SecuritySettings.Files files, Signer current, Optio
             return;
         }
         String text = keys.stream().map(one -> Content.of(file, one).text()).collect(Collectors.joining());
-        SecretFiles.write(Content.secret(file, before.certificates().isEmpty() ? text : text + Content.of(file, chain).text()));
+        SecretFiles.write(Content.secret(
+                file,
+                before.certificates().isEmpty()
+                        ? text
+                        : text + Content.of(file, chain).text()));
     }
 }

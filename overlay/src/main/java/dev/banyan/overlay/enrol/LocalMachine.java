@@ -61,7 +61,9 @@ public final class LocalMachine {
 
     /** The local address from which the first routable peer is reached, else that of the default route, of any interface, or loopback. */
     public static String addressToward(List<String> peers) {
-        return routedAddress(peers).or(() -> anyAddress().map(NetUtil::toAddressString)).orElse(LOOPBACK);
+        return routedAddress(peers)
+                .or(() -> anyAddress().map(NetUtil::toAddressString))
+                .orElse(LOOPBACK);
     }
 
     /** As {@link #addressToward}, but empty without a route, as before the network is up. */

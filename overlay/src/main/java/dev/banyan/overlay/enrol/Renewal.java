@@ -211,7 +211,8 @@ public final class Renewal {
         return renewed;
     }
 
-    private EnrolResponse.Granted send(IssuerLocation location, Purpose purpose, Signer own, Optional<KeyPair> next, Declaration declaration)
+    private EnrolResponse.Granted send(
+            IssuerLocation location, Purpose purpose, Signer own, Optional<KeyPair> next, Declaration declaration)
             throws IOException {
         byte[] request = EnrolRequest.of(purpose, location.keyId(), node, own, declaration)
                 .encode(own.key(), next);

@@ -66,8 +66,10 @@ public final class Hosts {
 
     /** Returns what to do if a node cannot listen because its address {@linkplain #isAbsent is absent}. */
     public static Optional<String> absenceAdvice(String host) {
-        return Optional.of(host).filter(Hosts::isAbsent)
-                .map(absent -> "this machine does not have the address " + absent
-                        + "; wait for its network, change the address in the configuration, or repeat 'banyan join' or 'banyan init' with --address");
+        return Optional.of(host)
+                .filter(Hosts::isAbsent)
+                .map(
+                        absent -> "this machine does not have the address " + absent
+                                + "; wait for its network, change the address in the configuration, or repeat 'banyan join' or 'banyan init' with --address");
     }
 }

@@ -171,8 +171,11 @@ public final class LinkService implements AutoCloseable {
             throw new LinkServiceException(
                     "cannot listen on " + address + " (banyan.link.host, banyan.link.port): "
                             + bound.cause().getMessage()
-                            + "; " + Hosts.absenceAdvice(address.getHostString()).orElse("check that the port is free and the address belongs to this machine, or set the"
-                            + " port to 0 to use any free port"),
+                            + "; "
+                            + Hosts.absenceAdvice(address.getHostString())
+                                    .orElse(
+                                            "check that the port is free and the address belongs to this machine, or set the"
+                                                    + " port to 0 to use any free port"),
                     bound.cause());
         }
         runtime.counters().countSocket(bound.channel());

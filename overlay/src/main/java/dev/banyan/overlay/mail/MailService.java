@@ -66,7 +66,7 @@ public final class MailService {
     private final SeedCore seeds;
     private final Alarm wake;
     private final Map<String, Session> sessions = new HashMap<>();
-    
+
     /** By address in the last call of {@link #keepOpen}: when a message was last sent. */
     private final Map<String, Long> keptNanos = new HashMap<>();
 

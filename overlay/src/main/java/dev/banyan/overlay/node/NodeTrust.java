@@ -126,7 +126,8 @@ public final class NodeTrust {
                 settings.sources().from(),
                 settings.deploy().from());
         this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
-        this.knownAuthorities = wiring.credentials().map(own -> own.tls().trust().trusted()).orElse(List.of());
+        this.knownAuthorities =
+                wiring.credentials().map(own -> own.tls().trust().trusted()).orElse(List.of());
         records.start(new Events());
     }
 
@@ -180,7 +181,11 @@ public final class NodeTrust {
      * @param nodes the enrolled nodes, which revocations must reach in whichever groups they are
      * @param maintenance runs periodically, and may block
      */
-    public void serve(EnrolmentPort port, Function<byte[], EnrolResponse> own, Supplier<List<Target>> nodes, Runnable maintenance) {
+    public void serve(
+            EnrolmentPort port,
+            Function<byte[], EnrolResponse> own,
+            Supplier<List<Target>> nodes,
+            Runnable maintenance) {
         issuerMaintenance = maintenance;
         enrolled = nodes;
         renewal.ifPresent(known -> known.useLocal(own));
@@ -203,7 +208,9 @@ public final class NodeTrust {
         if (wiring.credentials().isEmpty()) {
             return;
         }
-        visitAnchors().completeOnTimeout(false, wiring.settings().link().handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
+        visitAnchors()
+                .completeOnTimeout(
+                        false, wiring.settings().link().handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
 
@@ -211,12 +218,16 @@ public final class NodeTrust {
     private CompletableFuture<Boolean> visitAnchors() {
         return anchors().stream()
                 .limit(CATCH_UP_PEERS_MAX)
-                .map(address -> visits.visit(address).thenApply(outcome -> outcome.peer().isPresent()))
-                .reduce(CompletableFuture.completedFuture(false), (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+                .map(address -> visits.visit(address)
+                        .thenApply(outcome -> outcome.peer().isPresent()))
+                .reduce(
+                        CompletableFuture.completedFuture(false),
+                        (one, other) -> one.thenCombine(other, Boolean::logicalOr));
     }
 
     private Stream<RevocationPaths> paths() {
-        return wiring.groups().stream().map(group -> new RevocationPaths(self, group.memberIds(), group::linkAddressOf));
+        return wiring.groups().stream()
+                .map(group -> new RevocationPaths(self, group.memberIds(), group::linkAddressOf));
     }
 
     /** The link addresses of the issuer and of core nodes. */
@@ -237,9 +248,9 @@ public final class NodeTrust {
     void maintain(Executor blocking, MailService mail) {
         if (wiring.settings().edge().isEdge() && !stopped) {
             // A task of its own, because a renewal waits for an issuer that may be down.
-            blocking.execute(() -> mail.keepOpen(paths()
-                    .flatMap(group -> group.standby(!wiring.linkAddress().isEmpty(), anchors()).stream())
-                    .collect(Collectors.toSet())));
+            blocking.execute(() -> mail.keepOpen(
+                    paths().flatMap(group -> group.standby(!wiring.linkAddress().isEmpty(), anchors()).stream())
+                            .collect(Collectors.toSet())));
         }
         wiring.credentials()
                 .filter(own -> !stopped && maintaining.compareAndSet(false, true))
@@ -309,7 +320,9 @@ public final class NodeTrust {
                             : "node " + self + " cannot revoke itself; run the command on another node"));
         }
         RevocationSweep sweep = sweepOf(record);
-        boolean isNew = tls().filter(own -> !own.trust().revocationsOf(revocation.name()).contains(revocation)).isPresent();
+        boolean isNew = tls().filter(
+                        own -> !own.trust().revocationsOf(revocation.name()).contains(revocation))
+                .isPresent();
         return records.submit(record).thenCombine(wiring.view().get(), (valid, cluster) -> {
             if (!valid) {
                 throw new OverlayException("the revocation is not signed by a CA in banyan.security.trusted of node "
@@ -395,7 +408,10 @@ public final class NodeTrust {
                 // No node can dial this one for its confirmation.
                 var unused = visitAnchors().thenAccept(responded -> {
                     if (!responded) {
-                        paths().flatMap(RevocationPaths::peers).distinct().limit(CONFIRMATION_PEERS_MAX).forEach(NodeTrust.this::visit);
+                        paths().flatMap(RevocationPaths::peers)
+                                .distinct()
+                                .limit(CONFIRMATION_PEERS_MAX)
+                                .forEach(NodeTrust.this::visit);
                     }
                 });
             }
@@ -403,7 +419,8 @@ public final class NodeTrust {
 
         /** Excludes replacements, which can occur for a whole fleet at once. */
         private static boolean isMember(Revocation revocation, RevocationPaths group) {
-            return !revocation.replaced() && group.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(revocation.name()));
+            return !revocation.replaced()
+                    && group.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(revocation.name()));
         }
 
         @Override

@@ -43,11 +43,15 @@ public final class Endorsements {
     public static List<DurableRecord> missing(Collection<DurableRecord> known, Signer authority) {
         String self = RecordSignatures.authorOf(authority.certificate());
         Map<String, DurableRecord> own = new HashMap<>();
-        known.stream().filter(record -> record.id().author().equals(self)).forEach(record -> own.put(record.id().key(), record));
+        known.stream()
+                .filter(record -> record.id().author().equals(self))
+                .forEach(record -> own.put(record.id().key(), record));
         Map<String, DurableRecord> missing = new LinkedHashMap<>();
         for (DurableRecord record : known) {
             if (!own.containsKey(record.id().key())) {
-                RecordSignatures.revocationIn(record).ifPresent(revocation -> missing.computeIfAbsent(record.id().key(), key -> RecordSignatures.of(revocation, authority)));
+                RecordSignatures.revocationIn(record)
+                        .ifPresent(revocation -> missing.computeIfAbsent(
+                                record.id().key(), key -> RecordSignatures.of(revocation, authority)));
             }
         }
         entriesByKey(known, authority.certificate()).forEach((key, needed) -> {
@@ -55,9 +59,19 @@ public final class Endorsements {
             List<String> listed = last.map(Endorsements::entries).orElse(List.of());
             if (!listed.containsAll(needed)) {
                 // An issuer that was restored from a backup may not have received all endorsed records yet.
-                List<String> all = Stream.concat(needed.stream(), listed.stream()).distinct().limit(ENTRIES_MAX).toList();
-                long sequence = last.map(record -> record.stamp().sequence() + 1).orElse(1L);
-                missing.put(key, RecordSignatures.byAuthority(authority, key, sequence, new FieldWriter().text(FORMAT).texts(all).toBytes()));
+                List<String> all = Stream.concat(needed.stream(), listed.stream())
+                        .distinct()
+                        .limit(ENTRIES_MAX)
+                        .toList();
+                long sequence =
+                        last.map(record -> record.stamp().sequence() + 1).orElse(1L);
+                missing.put(
+                        key,
+                        RecordSignatures.byAuthority(
+                                authority,
+                                key,
+                                sequence,
+                                new FieldWriter().text(FORMAT).texts(all).toBytes()));
             }
         });
         return List.copyOf(missing.values());
@@ -69,8 +83,11 @@ public final class Endorsements {
         Map<String, List<String>> entries = new TreeMap<>();
         for (DurableRecord record : known) {
             proofOfNode(record)
-                    .filter(proof -> !anchored.computeIfAbsent(proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
-                    .ifPresent(proof -> entries.computeIfAbsent(PREFIX + record.id().author(), key -> new ArrayList<>()).add(entry(record, proof)));
+                    .filter(proof -> !anchored.computeIfAbsent(
+                            proof.chain(), chain -> Certificates.isAnchored(chain, List.of(authority))))
+                    .ifPresent(proof -> entries.computeIfAbsent(
+                                    PREFIX + record.id().author(), key -> new ArrayList<>())
+                            .add(entry(record, proof)));
         }
         return entries;
     }
@@ -92,9 +109,12 @@ public final class Endorsements {
         String entry = entry(record, proof);
         Predicate<String> endorses = author -> author.startsWith(RecordId.AUTHORITY)
                 && table.get(new RecordId(author, key))
-                        .filter(endorsement -> entries(endorsement).contains(entry) && RecordSignatures.isValid(endorsement, trust))
+                        .filter(endorsement ->
+                                entries(endorsement).contains(entry) && RecordSignatures.isValid(endorsement, trust))
                         .isPresent();
-        return table.winner(key, endorses).isPresent() && proof.signs(record.statement()) && !RecordSignatures.isVoid(record, trust);
+        return table.winner(key, endorses).isPresent()
+                && proof.signs(record.statement())
+                && !RecordSignatures.isVoid(record, trust);
     }
 
     private static Optional<Proof> proofOfNode(DurableRecord record) {
@@ -107,7 +127,10 @@ public final class Endorsements {
 
     /** Includes the certificate, because it decides whether a revocation voids the record. */
     private static String entry(DurableRecord record, Proof proof) {
-        return Sha256.hex(new FieldWriter().text(record.stamp().digest()).bytes(Certificates.encode(proof.signer())).toBytes());
+        return Sha256.hex(new FieldWriter()
+                .text(record.stamp().digest())
+                .bytes(Certificates.encode(proof.signer()))
+                .toBytes());
     }
 
     /** An unknown format endorses nothing. */

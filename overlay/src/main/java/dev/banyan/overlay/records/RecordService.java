@@ -149,7 +149,9 @@ public final class RecordService implements SideChannel {
     }
 
     private boolean isAccepted(DurableRecord record) {
-        return isValid(record) || tls.filter(own -> Endorsements.covers(record, core.table(), own.trust())).isPresent();
+        return isValid(record)
+                || tls.filter(own -> Endorsements.covers(record, core.table(), own.trust()))
+                        .isPresent();
     }
 
     /** The trusted CAs have changed, so records that were rejected may be valid now. */
@@ -161,7 +163,8 @@ public final class RecordService implements SideChannel {
     public void importFiles() throws IOException {
         if (files.isPresent()) {
             List<DurableRecord> found = files.get().load();
-            run(() -> found.stream().filter(record -> record.id().isOfAuthority()).forEach(core::write));
+            run(() ->
+                    found.stream().filter(record -> record.id().isOfAuthority()).forEach(core::write));
         }
     }
 
@@ -257,7 +260,8 @@ public final class RecordService implements SideChannel {
             input.run();
             for (String next = toReview.poll(); next != null; next = toReview.poll()) {
                 core.forgetRejections();
-                core.review(next,
+                core.review(
+                        next,
                         record -> RecordSignatures.isVoid(
                                 record, tls.orElseThrow().trust()));
             }
@@ -308,7 +312,9 @@ public final class RecordService implements SideChannel {
 
         @Override
         public void store(DurableRecord record) {
-            Optional<Revocation> revocation = RecordSignatures.revocationIn(record).filter(one -> !tls.orElseThrow().trust().revocationsOf(one.name()).contains(one));
+            Optional<Revocation> revocation = RecordSignatures.revocationIn(record)
+                    .filter(one ->
+                            !tls.orElseThrow().trust().revocationsOf(one.name()).contains(one));
             boolean cutsTree = revocation.filter(one -> hasChild(one.name())).isPresent();
             // Before the write, so that a slow disk does not delay it.
             revocation.ifPresent(this::apply);

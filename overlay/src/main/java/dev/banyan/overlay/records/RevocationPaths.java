@@ -27,7 +27,10 @@ public record RevocationPaths(String self, List<NodeId> members, Function<NodeId
     }
 
     private Stream<NodeId> sentinels() {
-        return members.stream().filter(NodeId::isDialable).sorted(Comparator.comparing(NodeId::isEdge).thenComparing(NodeId::name)).limit(REDUNDANCY);
+        return members.stream()
+                .filter(NodeId::isDialable)
+                .sorted(Comparator.comparing(NodeId::isEdge).thenComparing(NodeId::name))
+                .limit(REDUNDANCY);
     }
 
     /** The link addresses of the other members, in a stable order that differs between nodes and so spreads their load. */
@@ -39,7 +42,9 @@ public record RevocationPaths(String self, List<NodeId> members, Function<NodeId
     }
 
     private long rank(NodeId member) {
-        return new SplittableRandom(((long) self.hashCode() << Integer.SIZE) + member.name().hashCode()).nextLong();
+        return new SplittableRandom(
+                        ((long) self.hashCode() << Integer.SIZE) + member.name().hashCode())
+                .nextLong();
     }
 
     /**
@@ -50,12 +55,21 @@ public record RevocationPaths(String self, List<NodeId> members, Function<NodeId
     public List<String> standby(boolean isDialable, List<String> seeds) {
         if (!isDialable) {
             List<String> peers = peers().limit(REDUNDANCY).toList();
-            return peers.size() == REDUNDANCY ? peers : Stream.concat(peers.stream(), seeds.stream().limit(SEEDS_MAX)).distinct().toList();
+            return peers.size() == REDUNDANCY
+                    ? peers
+                    : Stream.concat(peers.stream(), seeds.stream().limit(SEEDS_MAX))
+                            .distinct()
+                            .toList();
         }
         if (!isSentinel()) {
             return List.of();
         }
-        List<String> sentinels = sentinels().flatMap(member -> linkAddresses.apply(member).stream()).toList();
-        return seeds.stream().filter(seed -> !sentinels.contains(seed)).limit(SEEDS_MAX).toList();
+        List<String> sentinels = sentinels()
+                .flatMap(member -> linkAddresses.apply(member).stream())
+                .toList();
+        return seeds.stream()
+                .filter(seed -> !sentinels.contains(seed))
+                .limit(SEEDS_MAX)
+                .toList();
     }
 }

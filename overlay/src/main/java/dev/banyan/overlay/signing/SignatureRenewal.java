@@ -43,6 +43,7 @@ final class SignatureRenewal implements Runnable {
         }
         return !former.equals(own)
                 && tls.trust().trusted().stream()
-                        .anyMatch(ca -> Certificates.isAnchored(own, List.of(ca)) && !Certificates.isAnchored(former, List.of(ca)));
+                        .anyMatch(ca -> Certificates.isAnchored(own, List.of(ca))
+                                && !Certificates.isAnchored(former, List.of(ca)));
     }
 }

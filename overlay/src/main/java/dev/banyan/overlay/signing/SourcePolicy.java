@@ -83,7 +83,13 @@ public final class SourcePolicy {
     }
 
     private byte[] statement(String group, TransferHeader exact, byte[] digest, Signer signer) {
-        return Statement.of(cluster, group, exact, digest, signer.certificate().getNotAfter().toInstant()).encode();
+        return Statement.of(
+                        cluster,
+                        group,
+                        exact,
+                        digest,
+                        signer.certificate().getNotAfter().toInstant())
+                .encode();
     }
 
     /**
@@ -93,7 +99,8 @@ public final class SourcePolicy {
      * @param publish called on any thread
      * @param ended completes when the transfer needs no further signature
      */
-    public record Outgoing(Optional<TransferSignature> presigned, Consumer<TransferSignature> publish, CompletionStage<?> ended) {}
+    public record Outgoing(
+            Optional<TransferSignature> presigned, Consumer<TransferSignature> publish, CompletionStage<?> ended) {}
 
     /** Publishes the signature of a transfer of this node, and another one whenever this node's CA is not that of the last. */
     public void keepSigned(String group, TransferHeader exact, byte[] digest, Outgoing transfer) {
@@ -101,7 +108,9 @@ public final class SourcePolicy {
         first.ifPresent(transfer.publish());
         if (first.isPresent() && tls.isPresent()) {
             NodeTls own = tls.get();
-            byte[] statement = transfer.presigned().isPresent() ? statement(group, exact, digest, own.signer()) : first.get().statement();
+            byte[] statement = transfer.presigned().isPresent()
+                    ? statement(group, exact, digest, own.signer())
+                    : first.get().statement();
             SignatureRenewal renewal = new SignatureRenewal(own, statement, first.get(), transfer.publish());
             own.watch(renewal, transfer.ended());
             Callbacks.POOL.execute(renewal);
@@ -156,7 +165,9 @@ public final class SourcePolicy {
         /** Such a signature is no reason to reject the transfer yet, because its successor may be on its way. */
         private boolean isOfUntrustedAuthority(TransferSignature signature) {
             try {
-                return !tls.orElseThrow().trust().isAnchored(Proof.decode(signature.proof()).chain());
+                return !tls.orElseThrow()
+                        .trust()
+                        .isAnchored(Proof.decode(signature.proof()).chain());
             } catch (IllegalArgumentException e) {
                 return false;
             }
@@ -178,7 +189,8 @@ public final class SourcePolicy {
             if (!signatures.stream().allMatch(this::isOfUntrustedAuthority)) {
                 decidable.complete(true);
             }
-            return decidable.completeOnTimeout(false, settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
+            return decidable.completeOnTimeout(
+                    false, settings.signatureTimeout().toMillis(), TimeUnit.MILLISECONDS);
         }
 
         /** Whether a transfer without content is authentic. Call after {@link #ready} has completed. Blocks briefly. */
@@ -202,7 +214,8 @@ public final class SourcePolicy {
             }
             isVerified = true;
             SignedOrders.Verified verified = accepted.verified();
-            release = Optional.of(accepted.signature()).filter(known -> verified.statement().isRelease());
+            release = Optional.of(accepted.signature())
+                    .filter(known -> verified.statement().isRelease());
             if (header.kind().isRequestedCopy()) {
                 step.run();
             } else {
@@ -217,7 +230,9 @@ public final class SourcePolicy {
         /** One valid signature is enough. Otherwise, the first one from a trusted CA gives the reason. */
         private Accepted verify(TransferHeader exact, byte[] digest) throws StoreException {
             List<StoreException> failures = new ArrayList<>();
-            for (TransferSignature signature : signatures.stream().sorted(Comparator.comparing(this::isOfUntrustedAuthority)).toList()) {
+            for (TransferSignature signature : signatures.stream()
+                    .sorted(Comparator.comparing(this::isOfUntrustedAuthority))
+                    .toList()) {
                 try {
                     return new Accepted(signature, verify(signature, exact, digest));
                 } catch (StoreException e) {
@@ -227,12 +242,14 @@ public final class SourcePolicy {
             if (!failures.isEmpty()) {
                 throw failures.get(0);
             }
-            throw rejected("no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
-                    + header.source().name()
-                    + " or a relay runs an earlier release, or a relay withholds it (banyan.receive.require-signature)");
+            throw rejected(
+                    "no signature arrived within " + Durations.text(settings.signatureTimeout()) + "; "
+                            + header.source().name()
+                            + " or a relay runs an earlier release, or a relay withholds it (banyan.receive.require-signature)");
         }
 
-        private SignedOrders.Verified verify(TransferSignature received, TransferHeader exact, byte[] digest) throws StoreException {
+        private SignedOrders.Verified verify(TransferSignature received, TransferHeader exact, byte[] digest)
+                throws StoreException {
             Statement signed;
             Proof proof;
             try {

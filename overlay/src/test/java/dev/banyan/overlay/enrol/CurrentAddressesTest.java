@@ -58,13 +58,15 @@ class CurrentAddressesTest {
 
     @Test
     void aMachineWithoutARouteDoesNotFallBackToLoopback() throws IOException {
-        assertThat(CurrentAddresses.apply(at(LOST), identity, peers -> Optional.empty())).isEqualTo(at(LOST));
+        assertThat(CurrentAddresses.apply(at(LOST), identity, peers -> Optional.empty()))
+                .isEqualTo(at(LOST));
     }
 
     @Test
     void theNewAddressOfTheIssuerBecomesASeedUnlessTheSeedsWereEdited() throws IOException {
         identity.remember(new IssuerLocation(List.of("moved:7360"), "0".repeat(64)));
-        Config edited = ConfigFactory.parseString("banyan.edge-seeds=[\"own:7360\"]").withFallback(at(FOUND));
+        Config edited =
+                ConfigFactory.parseString("banyan.edge-seeds=[\"own:7360\"]").withFallback(at(FOUND));
 
         assertThat(started(at(FOUND)).getStringList("banyan.edge-seeds")).containsExactly("moved:7360", "seed:7360");
         assertThat(started(edited)).isEqualTo(edited);

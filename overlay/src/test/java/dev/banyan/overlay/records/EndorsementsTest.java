@@ -27,7 +27,11 @@ class EndorsementsTest {
     EndorsementsTest() throws Exception {}
 
     private static X509Bundle authority(String name) throws Exception {
-        return new CertificateBuilder().ecp256().subject("CN=" + name).setIsCertificateAuthority(true).buildSelfSigned();
+        return new CertificateBuilder()
+                .ecp256()
+                .subject("CN=" + name)
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
     }
 
     private static Signer node(X509Bundle authority) throws Exception {
@@ -57,14 +61,16 @@ class EndorsementsTest {
 
     @Test
     void theEndorsementOfAnUntrustedCaCoversNothing() throws Exception {
-        assertThat(isCovered(ledger, Endorsements.missing(List.of(ledger), signer(authority("removed"))))).isFalse();
+        assertThat(isCovered(ledger, Endorsements.missing(List.of(ledger), signer(authority("removed")))))
+                .isFalse();
     }
 
     @Test
     void aRevocationVoidsAnEndorsedRecord() {
         trust.revoke(new Revocation("ci", Instant.EPOCH, Instant.MAX, List.of(), List.of(), false));
 
-        assertThat(isCovered(ledger, Endorsements.missing(List.of(ledger), signer(next)))).isFalse();
+        assertThat(isCovered(ledger, Endorsements.missing(List.of(ledger), signer(next))))
+                .isFalse();
     }
 
     @Test

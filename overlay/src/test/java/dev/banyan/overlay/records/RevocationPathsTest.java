@@ -13,7 +13,9 @@ import org.junit.jupiter.api.Test;
 class RevocationPathsTest {
     private static final List<String> SEEDS = List.of("seed:1");
 
-    private final List<NodeId> members = new ArrayList<>(IntStream.range(10, 60).mapToObj(i -> NodeId.edge("e" + i, 1, "e" + i + ":1")).toList());
+    private final List<NodeId> members = new ArrayList<>(IntStream.range(10, 60)
+            .mapToObj(i -> NodeId.edge("e" + i, 1, "e" + i + ":1"))
+            .toList());
 
     private RevocationPaths at(String self) {
         return new RevocationPaths(self, members, member -> Optional.of(member.name() + ":1"));
@@ -21,7 +23,9 @@ class RevocationPathsTest {
 
     @Test
     void twoMembersOfAGroupWithoutACoreNodeStayConnectedToTheSeeds() {
-        assertThat(members).filteredOn(member -> at(member.name()).standby(true, SEEDS).equals(SEEDS)).hasSize(2);
+        assertThat(members)
+                .filteredOn(member -> at(member.name()).standby(true, SEEDS).equals(SEEDS))
+                .hasSize(2);
     }
 
     @Test
@@ -29,14 +33,21 @@ class RevocationPathsTest {
         members.add(new NodeId("seed", 1, "seed:2"));
 
         assertThat(at("seed").isSentinel()).isTrue();
-        assertThat(members).allMatch(member -> at(member.name()).standby(true, SEEDS).isEmpty());
+        assertThat(members)
+                .allMatch(member -> at(member.name()).standby(true, SEEDS).isEmpty());
     }
 
     @Test
     void membersThatOnlyDialOutSpreadTheirLinks() {
-        List<String> links = IntStream.range(0, 150).boxed().flatMap(i -> at("out-" + i).standby(false, SEEDS).stream()).toList();
+        List<String> links = IntStream.range(0, 150)
+                .boxed()
+                .flatMap(i -> at("out-" + i).standby(false, SEEDS).stream())
+                .toList();
 
-        assertThat(links).hasSize(300).doesNotContainAnyElementsOf(SEEDS).allMatch(address -> Collections.frequency(links, address) <= 16);
+        assertThat(links)
+                .hasSize(300)
+                .doesNotContainAnyElementsOf(SEEDS)
+                .allMatch(address -> Collections.frequency(links, address) <= 16);
     }
 
     @Test

@@ -134,17 +134,21 @@ class SourcePolicyTest {
     @Test
     void aSignatureFromARemovedCaWaitsForItsSuccessorAndIsRejectedWithoutOne() throws Exception {
         TransferHeader header = header(1, 1, RecipientSet.ALL);
-        TransferSignature former = policy(new TestAuthority(directory, "removed").tls("build", "jdk")).sign("g", header, DIGEST).orElseThrow();
+        TransferSignature former = policy(new TestAuthority(directory, "removed").tls("build", "jdk"))
+                .sign("g", header, DIGEST)
+                .orElseThrow();
         SourceSettings patient = new SourceSettings(true, List.of(), List.of(), Duration.ofHours(1));
         SourcePolicy.Verification check = new SourcePolicy(patient, "c", Optional.of(web), Optional.empty(), () -> now)
-                .verification("g", header, () -> false).orElseThrow();
+                .verification("g", header, () -> false)
+                .orElseThrow();
 
         check.signed(former);
         CompletableFuture<?> ready = check.ready();
         assertThat(ready).isNotDone();
         assertThatThrownBy(() -> check.commit(header, DIGEST, () -> commits++)).hasMessageContaining("does not trust");
 
-        policy(authority.tls("build", "jdk")).keepSigned("g", header, DIGEST, new SourcePolicy.Outgoing(Optional.of(former), check::signed, ready));
+        policy(authority.tls("build", "jdk"))
+                .keepSigned("g", header, DIGEST, new SourcePolicy.Outgoing(Optional.of(former), check::signed, ready));
         assertThat(ready).succeedsWithin(SOON);
         check.commit(header, DIGEST, () -> commits++);
         assertThat(commits).isEqualTo(1);

@@ -30,7 +30,9 @@ public record EnrolledNode(
     /** The key and the start of a machine's first certificate. */
     public record First(String keyId, long validFromMillis) {
         static First of(X509Certificate certificate) {
-            return new First(Certificates.keyId(certificate.getPublicKey()), certificate.getNotBefore().toInstant().toEpochMilli());
+            return new First(
+                    Certificates.keyId(certificate.getPublicKey()),
+                    certificate.getNotBefore().toInstant().toEpochMilli());
         }
     }
 
@@ -43,7 +45,8 @@ public record EnrolledNode(
                 certificate.getNotBefore().toInstant().toEpochMilli(),
                 "",
                 false,
-                new Declaration("", List.of()), First.of(certificate));
+                new Declaration("", List.of()),
+                First.of(certificate));
     }
 
     /** This node with a certificate, which may be the same as before. */
@@ -55,7 +58,8 @@ public record EnrolledNode(
                 Math.max(validFromMillis, certificate.getNotBefore().toInstant().toEpochMilli()),
                 token,
                 byName,
-                declared, first);
+                declared,
+                first);
     }
 
     /** This name on a machine whose certificate does not descend from the registered one. */
@@ -65,7 +69,8 @@ public record EnrolledNode(
 
     /** Whether the revocation covers this machine rather than an earlier one of its name. */
     public boolean isCoveredBy(Revocation revocation) {
-        return isLatestCoveredBy(revocation) || revocation.covers(first.keyId(), Instant.ofEpochMilli(first.validFromMillis()));
+        return isLatestCoveredBy(revocation)
+                || revocation.covers(first.keyId(), Instant.ofEpochMilli(first.validFromMillis()));
     }
 
     /** Returns a revocation that also covers the latest certificate, if this machine has renewed since the given one was signed. */
@@ -73,8 +78,15 @@ public record EnrolledNode(
         if (!isCoveredBy(revocation) || isLatestCoveredBy(revocation)) {
             return Optional.empty();
         }
-        List<String> keys = Stream.concat(revocation.keys().stream(), Stream.of(keyId)).toList();
-        return Optional.of(new Revocation(name, revocation.at(), Instant.ofEpochMilli(validFromMillis), keys, revocation.keptRecords(), revocation.replaced()));
+        List<String> keys =
+                Stream.concat(revocation.keys().stream(), Stream.of(keyId)).toList();
+        return Optional.of(new Revocation(
+                name,
+                revocation.at(),
+                Instant.ofEpochMilli(validFromMillis),
+                keys,
+                revocation.keptRecords(),
+                revocation.replaced()));
     }
 
     private boolean isLatestCoveredBy(Revocation revocation) {

@@ -231,7 +231,9 @@ public final class Issuer {
         }
         boolean byName = token.isFor(name)
                 || wanted.enrolled().filter(EnrolledNode::byName).isPresent();
-        EnrolledNode.First first = same.filter(this::isActive).map(EnrolledNode::first).orElseGet(() -> EnrolledNode.First.of(chain.get(0)));
+        EnrolledNode.First first = same.filter(this::isActive)
+                .map(EnrolledNode::first)
+                .orElseGet(() -> EnrolledNode.First.of(chain.get(0)));
         save(new EnrolledNode(name, "", false, 0, token.id(), byName, request.declaration(), first)
                 .with(chain.get(0), request.declaration()));
         LOG.info(
@@ -285,8 +287,11 @@ public final class Issuer {
         // The registered key is the next one if the response to a renewal was lost.
         Optional<EnrolledNode> same = known.filter(node -> received.hasKey(node.keyId()));
         boolean isSuperseded = same.isEmpty()
-                && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis()).isPresent();
-        if (isSuperseded || !same.map(this::isActive).orElse(true) || !host.trust().covering(current).isEmpty()) {
+                && known.filter(node -> current.getNotBefore().toInstant().toEpochMilli() < node.validFromMillis())
+                        .isPresent();
+        if (isSuperseded
+                || !same.map(this::isActive).orElse(true)
+                || !host.trust().covering(current).isEmpty()) {
             return denied("the certificate of " + name
                     + " has been revoked or replaced; run 'banyan node reset' there, and join with a token from 'banyan token create --name "
                     + name + " --replace'");
@@ -296,8 +301,10 @@ public final class Issuer {
                     + current.getNotAfter().toInstant() + ", more than " + Durations.text(settings.renewalGrace())
                     + " ago (banyan.issuer.renewal-grace); run 'banyan join' with a new token");
         }
-        EnrolledNode node = same.or(() -> known.map(other -> other.startingWith(current))).orElseGet(() -> EnrolledNode.imported(name, current));
-        List<X509Certificate> chain = request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();
+        EnrolledNode node = same.or(() -> known.map(other -> other.startingWith(current)))
+                .orElseGet(() -> EnrolledNode.imported(name, current));
+        List<X509Certificate> chain =
+                request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();
         save(node.with(chain.get(0), request.declaration()));
         return granted(chain, now, List.of());
     }
@@ -307,13 +314,20 @@ public final class Issuer {
         String name = request.name();
         X509Certificate current = request.chain().get(0);
         // A certificate supersedes those that start earlier, so it is not backdated beyond its predecessor.
-        Instant afterCurrent = Collections.min(List.of(now, current.getNotBefore().toInstant().plusSeconds(1)));
-        Instant backdated = CertificateAuthority.validFrom(now, settings.certificateLifetime(), host.trust().revocationsOf(name));
-        List<X509Certificate> chain = authority(now).issue(
-                new CertificateAuthority.Subject(name, received.nextKey().orElse(request.key()), Certificates.isEdge(current)),
-                Collections.max(List.of(afterCurrent, backdated)),
-                now.plus(settings.certificateLifetime()));
-        LOG.info("renewed the certificate of {}: serial {}", name, chain.get(0).getSerialNumber().toString(16));
+        Instant afterCurrent =
+                Collections.min(List.of(now, current.getNotBefore().toInstant().plusSeconds(1)));
+        Instant backdated = CertificateAuthority.validFrom(
+                now, settings.certificateLifetime(), host.trust().revocationsOf(name));
+        List<X509Certificate> chain = authority(now)
+                .issue(
+                        new CertificateAuthority.Subject(
+                                name, received.nextKey().orElse(request.key()), Certificates.isEdge(current)),
+                        Collections.max(List.of(afterCurrent, backdated)),
+                        now.plus(settings.certificateLifetime()));
+        LOG.info(
+                "renewed the certificate of {}: serial {}",
+                name,
+                chain.get(0).getSerialNumber().toString(16));
         return chain;
     }
 

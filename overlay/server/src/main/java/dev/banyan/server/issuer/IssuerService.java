@@ -125,7 +125,12 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             maintainedAuthor = RecordSignatures.authorOf(authority.certificate());
             nodeHost = host;
             issuer = started;
-            node.trust().serve(this, request -> started.handle("this node", request), () -> targets(started), this::maintain);
+            node.trust()
+                    .serve(
+                            this,
+                            request -> started.handle("this node", request),
+                            () -> targets(started),
+                            this::maintain);
             if (hasMoved) {
                 // Nodes of other groups would keep asking the former address.
                 targets(started).forEach(target -> target.address().ifPresent(node.trust()::visit));
@@ -151,17 +156,23 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
      * @throws OverlayException if the original responds at its last known address
      */
     public void refuseClone() {
-        IdentityDirectory identity = IdentityDirectory.in(Objects.requireNonNull(directory.path().getParent()));
+        IdentityDirectory identity =
+                IdentityDirectory.in(Objects.requireNonNull(directory.path().getParent()));
         try {
-            if (identity.address().filter(address -> address.detected() && Hosts.isAbsent(address.host())).isEmpty()) {
+            if (identity.address()
+                    .filter(address -> address.detected() && Hosts.isAbsent(address.host()))
+                    .isEmpty()) {
                 return;
             }
-            List<String> elsewhere = identity.issuer().stream().flatMap(last -> last.addresses().stream())
-                    .filter(address -> Hosts.isAbsent(DataAddress.parse(address).getHostString())).toList();
+            List<String> elsewhere = identity.issuer().stream()
+                    .flatMap(last -> last.addresses().stream())
+                    .filter(address -> Hosts.isAbsent(DataAddress.parse(address).getHostString()))
+                    .toList();
             if (!elsewhere.isEmpty()) {
                 new IssuerClient(directory.at(elsewhere)).probe();
-                throw new IOException("the same issuer is running at " + String.join(", ", elsewhere)
-                        + "; stop it, or if this machine is a clone, delete that directory here and run 'banyan node reset'");
+                throw new IOException(
+                        "the same issuer is running at " + String.join(", ", elsewhere)
+                                + "; stop it, or if this machine is a clone, delete that directory here and run 'banyan node reset'");
             }
         } catch (EnrolException e) {
             LOG.info("no other issuer responds at the last known address; if that has changed, create new join tokens");
@@ -221,7 +232,10 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         } catch (IOException e) {
             if (!lastProblem.equals(e.getMessage())) {
                 lastProblem = String.valueOf(e.getMessage());
-                LOG.warn("the issuer cannot sign records with the CA in {}, and keeps trying: {}", directory.path(), lastProblem);
+                LOG.warn(
+                        "the issuer cannot sign records with the CA in {}, and keeps trying: {}",
+                        directory.path(),
+                        lastProblem);
             }
         }
     }
@@ -235,7 +249,8 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 host.publish(RecordSignatures.of(revocation.get(), authority));
             }
         }
-        for (DurableRecord record : Endorsements.missing(await(host.node().trust().records().query(RecordTable::all)), authority)) {
+        for (DurableRecord record :
+                Endorsements.missing(await(host.node().trust().records().query(RecordTable::all)), authority)) {
             host.publish(record);
         }
     }
@@ -246,7 +261,8 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         String author = RecordSignatures.authorOf(authority.certificate());
         byte[] location = directory.at(List.of(node.dataAddress())).encode();
         Optional<DurableRecord> last = await(node.trust().issuerRecord());
-        if (last.filter(record -> record.id().author().equals(author) && Arrays.equals(record.body(), location)).isEmpty()) {
+        if (last.filter(record -> record.id().author().equals(author) && Arrays.equals(record.body(), location))
+                .isEmpty()) {
             // An issuer that was restored from a backup may not know the last sequence.
             long sequence = Math.max(
                     System.currentTimeMillis(),

@@ -58,8 +58,7 @@ final class JoinRules {
         }
         if (wanted.revocations().stream()
                 .anyMatch(revocation -> revocation.keys().contains(keyId))) {
-            return deny(
-                    "this machine's key has been revoked; run 'banyan node reset', and join again");
+            return deny("this machine's key has been revoked; run 'banyan node reset', and join again");
         }
         Optional<EnrolledNode> holder =
                 wanted.enrolled().filter(node -> wanted.revocations().stream().noneMatch(node::isCoveredBy));
@@ -68,12 +67,11 @@ final class JoinRules {
             return new Grant(false, false);
         }
         if (isOwn && holder.get().edge() == token.terms().core()) {
-            return deny(
-                    name
-                            + (holder.get().edge()
-                                    ? " is an edge node, so it needs a token without --core"
-                                    : " is a core node, so it needs a token from 'banyan token create --core'")
-                            + "; to change its role, run 'banyan node reset', and use a token with --replace");
+            return deny(name
+                    + (holder.get().edge()
+                            ? " is an edge node, so it needs a token without --core"
+                            : " is a core node, so it needs a token from 'banyan token create --core'")
+                    + "; to change its role, run 'banyan node reset', and use a token with --replace");
         }
         if (token.isUsedUp(used)) {
             return deny("token " + token.id() + " has been used " + used + (used == 1 ? " time" : " times")

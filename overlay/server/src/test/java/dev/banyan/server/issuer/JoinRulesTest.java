@@ -24,8 +24,15 @@ class JoinRulesTest {
     }
 
     private void enrol(boolean edge, boolean byName) {
-        enrolled = Optional.of(
-                new EnrolledNode("web-1", "old key", edge, EARLIER, "t", byName, new Declaration("", List.of()), new EnrolledNode.First("old key", EARLIER)));
+        enrolled = Optional.of(new EnrolledNode(
+                "web-1",
+                "old key",
+                edge,
+                EARLIER,
+                "t",
+                byName,
+                new Declaration("", List.of()),
+                new EnrolledNode.First("old key", EARLIER)));
     }
 
     private JoinRules.Decision decide(TokenEntry token, int used, String key) {

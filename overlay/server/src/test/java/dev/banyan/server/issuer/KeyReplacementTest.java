@@ -53,7 +53,8 @@ class KeyReplacementTest {
     private JoinToken token;
     private Signer first;
 
-    private record Host(String name, String cluster, String linkAddress, List<String> seedNodes, PeerTrust trust) implements Issuer.Host {
+    private record Host(String name, String cluster, String linkAddress, List<String> seedNodes, PeerTrust trust)
+            implements Issuer.Host {
         @Override
         public boolean isMember(String node) {
             return false;
@@ -78,7 +79,11 @@ class KeyReplacementTest {
         startIssuer();
         identity = IdentityDirectory.in(root);
         files = identity.files();
-        token = directory.createToken(new TokenEntry.Terms(0, false, List.of(), false, List.of()), Duration.ZERO, List.of("127.0.0.1:7360"), now);
+        token = directory.createToken(
+                new TokenEntry.Terms(0, false, List.of(), false, List.of()),
+                Duration.ZERO,
+                List.of("127.0.0.1:7360"),
+                now);
         identity.store("web", (EnrolResponse.Granted) join(Optional.empty()), token.issuer(), NOTHING);
         first = stored();
     }
@@ -89,8 +94,11 @@ class KeyReplacementTest {
     }
 
     private void startIssuer() throws IOException {
-        issuer = new Issuer(directory, IssuerSettings.from(Section.at(ConfigFactory.defaultReference(), "banyan.issuer")),
-                new Host("issuer", "c", "127.0.0.1:7360", List.of(), trust), () -> now);
+        issuer = new Issuer(
+                directory,
+                IssuerSettings.from(Section.at(ConfigFactory.defaultReference(), "banyan.issuer")),
+                new Host("issuer", "c", "127.0.0.1:7360", List.of(), trust),
+                () -> now);
     }
 
     private EnrolResponse handle(byte[] request) {
@@ -99,7 +107,8 @@ class KeyReplacementTest {
 
     private EnrolResponse request(Signer own, Optional<KeyPair> next) {
         now = now.plus(Duration.ofDays(1));
-        return handle(EnrolRequest.of(EnrolRequest.Purpose.RENEW, token.issuer().keyId(), "web", own, NOTHING).encode(own.key(), next));
+        return handle(EnrolRequest.of(EnrolRequest.Purpose.RENEW, token.issuer().keyId(), "web", own, NOTHING)
+                .encode(own.key(), next));
     }
 
     private Signer stored() throws IOException {
@@ -118,7 +127,8 @@ class KeyReplacementTest {
     @Test
     void eachRenewalHasANewKeyAndTheFormerOneCannotRenew() throws IOException {
         assertThat(List.of(first.key(), renew().key(), renew().key())).doesNotHaveDuplicates();
-        assertThat(request(first, Optional.of(Certificates.newKeys())).toString()).contains("revoked or replaced");
+        assertThat(request(first, Optional.of(Certificates.newKeys())).toString())
+                .contains("revoked or replaced");
     }
 
     @Test
@@ -144,9 +154,16 @@ class KeyReplacementTest {
     void aCrashBetweenTheTwoFilesLeavesTheNewKeyInUse() throws IOException {
         KeyPair next = KeyReplacement.begin(files).next().orElseThrow();
         now = now.minus(Duration.ofDays(1));
-        SecretFiles.write(SecretFiles.Content.of(files.certificate(), ((EnrolResponse.Granted) request(first, Optional.of(next))).chain()));
+        SecretFiles.write(SecretFiles.Content.of(
+                files.certificate(), ((EnrolResponse.Granted) request(first, Optional.of(next))).chain()));
 
-        Section security = TestAuthority.section(Map.of("key", files.key().toString(), "certificate", files.certificate().toString(), "trusted", files.trusted().toString()));
+        Section security = TestAuthority.section(Map.of(
+                "key",
+                files.key().toString(),
+                "certificate",
+                files.certificate().toString(),
+                "trusted",
+                files.trusted().toString()));
         try (NodeTls tls = NodeTls.of(security, "web").orElseThrow()) {
             assertThat(tls.signer().key()).isEqualTo(next.getPrivate());
         }

@@ -297,7 +297,8 @@ final class Lifecycle {
 
     /** Records and relays a new signature. It never displaces an earlier one, because it is not verified here. */
     void signed(TransferRecord transfer, TransferSignature signature, @Nullable NodeId saidBy) {
-        if (transfer.signatures.size() < TransferSignature.PER_TRANSFER_MAX && !transfer.signatures.contains(signature)) {
+        if (transfer.signatures.size() < TransferSignature.PER_TRANSFER_MAX
+                && !transfer.signatures.contains(signature)) {
             transfer.signatures.add(0, signature);
             neighbourhood.passOn(new TransferMessage.Signed(transfer.header.id(), signature), saidBy);
             tellSignature(transfer);

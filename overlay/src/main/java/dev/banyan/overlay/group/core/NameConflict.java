@@ -41,6 +41,6 @@ final class NameConflict {
         String where = other.isDialable() ? "at " + other.displayAddress() : "without a link port";
         return Optional.of("another node named " + self.name() + " is running " + where
                 + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other one"
- + "; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again");
+                + "; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again");
     }
 }

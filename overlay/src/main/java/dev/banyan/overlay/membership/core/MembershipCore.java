@@ -435,9 +435,10 @@ public final class MembershipCore {
         } else if (nowNanos - conflictNanos >= settings.nameConflictAfter().toNanos()) {
             conflictNanos = Long.MAX_VALUE;
             effects.add(
-                    new MembershipEffect.GiveUp("another node named " + self.name() + " is running at " + twin.address()
-                            + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
-                            + " one; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again"));
+                    new MembershipEffect.GiveUp(
+                            "another node named " + self.name() + " is running at " + twin.address()
+                                    + "; names must be unique in a cluster: rename this node (banyan.name) or stop the other"
+                                    + " one; if this machine is a clone of an enrolled one, run 'banyan node reset' here, and join again"));
         }
     }
 

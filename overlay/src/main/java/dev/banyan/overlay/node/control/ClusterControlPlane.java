@@ -160,7 +160,9 @@ final class ClusterControlPlane implements ControlPlane {
         return failure instanceof RemoteTransportException
                 ? "its control channel on " + settings.control().requested()
                         + " (banyan.control.host, banyan.control.port): " + cause
-                        + "; " + Hosts.absenceAdvice(settings.control().host()).orElse("choose another address or port, or 0 for any free port")
+                        + "; "
+                        + Hosts.absenceAdvice(settings.control().host())
+                                .orElse("choose another address or port, or 0 for any free port")
                 : "its ActorSystem: " + cause
                         + "; check banyan.pekko, and that all Pekko modules on the class path have"
                         + " the version that Banyan depends on";

@@ -32,7 +32,11 @@ import picocli.CommandLine.Option;
 public final class EndorseCommand implements Runnable {
     private final Console console;
 
-    @Option(names = "--directory", paramLabel = "DIR", defaultValue = "ca", description = "The directory of the new CA (default: ${DEFAULT-VALUE}).")
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            defaultValue = "ca",
+            description = "The directory of the new CA (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("");
 
     @Mixin
@@ -49,7 +53,8 @@ public final class EndorseCommand implements Runnable {
         AdminClient client = node.client();
         try {
             Signer authority = new CaDirectory(directory).read().signer();
-            if (files == null || !Certificates.isAnchored(authority.chain(), PemFile.readCertificates(files.trusted()))) {
+            if (files == null
+                    || !Certificates.isAnchored(authority.chain(), PemFile.readCertificates(files.trusted()))) {
                 throw new CommandFailedException("node " + settings.name() + " does not trust the CA in " + directory
                         + "; add it to banyan.security.trusted on all nodes first");
             }
@@ -59,7 +64,8 @@ public final class EndorseCommand implements Runnable {
                 records.write(record);
             }
             client.reload();
-            console.print("signed " + Format.count(signed.size(), "record", "records") + " with the CA in " + directory);
+            console.print(
+                    "signed " + Format.count(signed.size(), "record", "records") + " with the CA in " + directory);
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }

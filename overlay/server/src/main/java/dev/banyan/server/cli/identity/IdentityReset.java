@@ -27,9 +27,27 @@ import java.util.stream.Stream;
 /** {@code banyan node reset}: deletes what a cloned machine must not share with its original. Contacts no node, and can be repeated after a crash. Blocking. */
 public final class IdentityReset {
     /** Entries of the state directory, besides the identity. The cache, deployed versions and the positions that prevent replays stay. */
-    private static final List<String> NODE_STATE = List.of(AdminFiles.TOKEN, AdminFiles.ADDRESS, "incarnation", "members", "contacts", "cores", "edges", "records", "hooks", "received");
+    private static final List<String> NODE_STATE = List.of(
+            AdminFiles.TOKEN,
+            AdminFiles.ADDRESS,
+            "incarnation",
+            "members",
+            "contacts",
+            "cores",
+            "edges",
+            "records",
+            "hooks",
+            "received");
 
-    private static final List<String> NODE_SETTINGS = List.of("name", "link.host", "link.advertised-host", "control.host", "control.advertised-host", "security.certificate", "security.key", "security.trusted");
+    private static final List<String> NODE_SETTINGS = List.of(
+            "name",
+            "link.host",
+            "link.advertised-host",
+            "control.host",
+            "control.advertised-host",
+            "security.certificate",
+            "security.key",
+            "security.trusted");
 
     private final Path file;
     private final Section banyan;
@@ -41,8 +59,10 @@ public final class IdentityReset {
         this.file = file.toAbsolutePath().normalize();
         this.banyan = Section.at(NodeConfig.raw(file), "banyan");
         this.state = banyan.optionalPath("state-directory")
-                .orElseThrow(() -> new CommandFailedException(file + " sets no banyan.state-directory, so the node has no identity to reset"))
-                .toAbsolutePath().normalize();
+                .orElseThrow(() -> new CommandFailedException(
+                        file + " sets no banyan.state-directory, so the node has no identity to reset"))
+                .toAbsolutePath()
+                .normalize();
         this.identity = IdentityDirectory.in(state);
     }
 
@@ -62,31 +82,45 @@ public final class IdentityReset {
                 deleteIdentity();
             }
         } catch (IOException e) {
-            throw new CommandFailedException("cannot reset the node in " + state + ": "
-                    + (e instanceof AccessDeniedException ? "permission denied for " : "") + e.getMessage(), e);
+            throw new CommandFailedException(
+                    "cannot reset the node in " + state + ": "
+                            + (e instanceof AccessDeniedException ? "permission denied for " : "") + e.getMessage(),
+                    e);
         }
         console.print("reset the identity in " + state + "; received files are kept");
         if (certificate.isEmpty() && !banyan.optionalText("name").isEmpty()) {
-            console.error("warning: " + file + " sets the name " + banyan.optionalText("name") + "; change it if another machine has that name");
+            console.error("warning: " + file + " sets the name " + banyan.optionalText("name")
+                    + "; change it if another machine has that name");
         }
-        boolean isInstalled = file.equals(NodeOptions.installed().toAbsolutePath().normalize());
+        boolean isInstalled =
+                file.equals(NodeOptions.installed().toAbsolutePath().normalize());
         console.print("enrol this machine with:");
-        console.print(isInstalled || file.endsWith("node.conf")
-                ? "  " + NodeSetup.command() + " join TOKEN" + (isInstalled ? "" : " --directory " + ShellWord.of(Objects.requireNonNull(file.getParent())))
-                : "  " + JoinToken.VARIABLE + "=TOKEN " + NodeSetup.command() + " node --config " + ShellWord.of(file));
+        console.print(
+                isInstalled || file.endsWith("node.conf")
+                        ? "  " + NodeSetup.command() + " join TOKEN"
+                                + (isInstalled
+                                        ? ""
+                                        : " --directory " + ShellWord.of(Objects.requireNonNull(file.getParent())))
+                        : "  " + JoinToken.VARIABLE + "=TOKEN " + NodeSetup.command() + " node --config "
+                                + ShellWord.of(file));
     }
 
     private void requireResettable(Optional<Path> certificate) throws IOException {
         if (!certificate.map(identity.files().certificate()::equals).orElseGet(() -> Files.exists(identity.path()))) {
-            throw new IOException("it has no identity from a join token that this user can read; on a clone without one, change banyan.name and any certificate in " + file);
+            throw new IOException(
+                    "it has no identity from a join token that this user can read; on a clone without one, change banyan.name and any certificate in "
+                            + file);
         }
         Path beside = file.resolveSibling("state");
         if (IdentityDirectory.in(beside).exists() && !Files.isSameFile(beside, state)) {
-            throw new IOException(file + " appears to be a copy that still names the original's state directory; change its paths to " + beside);
+            throw new IOException(
+                    file + " appears to be a copy that still names the original's state directory; change its paths to "
+                            + beside);
         }
         IssuerDirectory issuer = IssuerDirectory.in(state);
         if (issuer.ca().exists()) {
-            throw new IOException("it is the issuer; if this machine is a clone and the original has the CA, delete " + issuer.path() + " here, and repeat the command");
+            throw new IOException("it is the issuer; if this machine is a clone and the original has the CA, delete "
+                    + issuer.path() + " here, and repeat the command");
         }
         SecretFiles.refuseForeignLinks(identity.path());
         if (certificate.isPresent() && !Files.isWritable(file)) {
@@ -103,7 +137,9 @@ public final class IdentityReset {
     }
 
     private void clearSettings() throws IOException {
-        NodeSetup.append(file, "Written by 'banyan node reset'. These values are chosen again when the node joins.",
+        NodeSetup.append(
+                file,
+                "Written by 'banyan node reset'. These values are chosen again when the node joins.",
                 NODE_SETTINGS.stream().map(key -> key + " = \"\"").toList());
     }
 
@@ -121,8 +157,10 @@ public final class IdentityReset {
 
     /** Follows no symbolic link, and spares a receive directory inside the state directory. */
     private void delete(Path path) throws IOException {
-        Optional<Path> received = banyan.section("bulk").optionalPath("receive-directory").filter(Files::exists);
-        if (Files.exists(path) && !(received.isPresent() && received.get().toRealPath().startsWith(path.toRealPath()))) {
+        Optional<Path> received =
+                banyan.section("bulk").optionalPath("receive-directory").filter(Files::exists);
+        if (Files.exists(path)
+                && !(received.isPresent() && received.get().toRealPath().startsWith(path.toRealPath()))) {
             RecursiveDelete.delete(path);
         }
     }

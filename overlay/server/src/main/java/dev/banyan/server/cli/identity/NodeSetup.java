@@ -192,12 +192,15 @@ final class NodeSetup {
 
     /** Earlier releases have not recorded this. Their address counts as chosen until it is lost and the command is repeated without one. */
     private boolean isDetected() {
-        return options.address == null && (configuredHost().isEmpty() || wasDetected().orElseGet(this::hasLostAddress));
+        return options.address == null
+                && (configuredHost().isEmpty() || wasDetected().orElseGet(this::hasLostAddress));
     }
 
     private Optional<Boolean> wasDetected() {
         try {
-            return identity().address().map(address -> address.detected() && address.host().equals(configuredHost()));
+            return identity()
+                    .address()
+                    .map(address -> address.detected() && address.host().equals(configuredHost()));
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
@@ -230,16 +233,18 @@ final class NodeSetup {
     void requireUnchanged() throws IOException {
         String name = identity().enrolment().getString("name");
         if (options.name != null && !options.name.equals(name)) {
-            throw new CommandFailedException("this machine already has the identity " + name + " in "
-                    + identity().path()
-                    + ", which is never replaced; if the machine is a clone, run 'banyan node reset' first; for a second node, also pass --directory and --address");
+            throw new CommandFailedException(
+                    "this machine already has the identity " + name + " in "
+                            + identity().path()
+                            + ", which is never replaced; if the machine is a clone, run 'banyan node reset' first; for a second node, also pass --directory and --address");
         }
         if (!isConfigured()) {
             return;
         }
         ListenSettings configured = ListenSettings.from(Section.at(existing, "link"));
         ListenSettings asked = link(List.of());
-        boolean sameAddress = options.address == null || hasLostAddress()
+        boolean sameAddress = options.address == null
+                || hasLostAddress()
                 || asked.advertised(asked.port()).equals(configured.advertised(configured.port()));
         if (!sameAddress
                 || !Section.at(existing, "").textsByName("labels").entrySet().containsAll(options.labels.entrySet())) {
@@ -257,7 +262,10 @@ final class NodeSetup {
      */
     void writeConfig(ListenSettings link, boolean isNew, List<String> more) throws IOException {
         Config enrolment = identity().enrolment();
-        boolean isWritten = isConfigured() && !isNew && has(enrolment.withOnlyPath("name")) && has(enrolment.withOnlyPath("cluster"));
+        boolean isWritten = isConfigured()
+                && !isNew
+                && has(enrolment.withOnlyPath("name"))
+                && has(enrolment.withOnlyPath("cluster"));
         IdentityDirectory.Address address = new IdentityDirectory.Address(link.advertisedHost(), isDetected());
         boolean moves = isWritten && hasLostAddress();
         if (moves) {
@@ -302,7 +310,8 @@ final class NodeSetup {
     private List<String> addressLines(ListenSettings link, boolean isEdge, boolean isDetected) {
         List<String> lines = new ArrayList<>();
         if (isDetected) {
-            lines.add("# This address was detected. If the machine no longer has it, the node detects another when it starts.");
+            lines.add(
+                    "# This address was detected. If the machine no longer has it, the node detects another when it starts.");
         }
         lines.add(listen("link", link));
         if (!isEdge) {
@@ -322,7 +331,8 @@ final class NodeSetup {
             ListenSettings before = ListenSettings.from(Section.at(existing, "control"));
             ListenSettings after = control(link);
             lines.add(Section.at(existing, "").texts("seed-nodes").stream()
-                    .map(seed -> quoted(seed.equals(before.advertised(before.port())) ? after.advertised(after.port()) : seed))
+                    .map(seed -> quoted(
+                            seed.equals(before.advertised(before.port())) ? after.advertised(after.port()) : seed))
                     .collect(Collectors.joining(", ", "seed-nodes = [", "]")));
         }
         append(lines);
@@ -330,13 +340,18 @@ final class NodeSetup {
 
     private void append(List<String> lines) throws IOException {
         if (!has(ConfigFactory.parseString(String.join("\n", lines)))) {
-            append(file, "Written by 'banyan init' or 'banyan join'. The manual's settings reference lists all settings.", lines);
+            append(
+                    file,
+                    "Written by 'banyan init' or 'banyan join'. The manual's settings reference lists all settings.",
+                    lines);
         }
     }
 
     /** Appends lines for the section {@code banyan}. In place, because the operator's file keeps its owner, mode and links. */
     static void append(Path file, String comment, List<String> lines) throws IOException {
-        String text = (Files.exists(file) ? "\n# " : "# ") + comment + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
+        String text = (Files.exists(file) ? "\n# " : "# ")
+                + comment
+                + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
         SecretFiles.refuseForeignLinks(file);
         Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
         AtomicFile.at(file).syncName();

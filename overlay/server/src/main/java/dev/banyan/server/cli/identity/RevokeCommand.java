@@ -170,7 +170,9 @@ public final class RevokeCommand implements Runnable {
         // The node verifies the signature first.
         node.client().revoke(RecordCodec.toText(record));
         Optional<Revocation> extended = issuer.node(revocation.name()).flatMap(enrolled -> enrolled.extend(revocation));
-        return extended.isPresent() ? RecordSignatures.of(extended.get(), issuer.ca().read().signer()) : record;
+        return extended.isPresent()
+                ? RecordSignatures.of(extended.get(), issuer.ca().read().signer())
+                : record;
     }
 
     /** The node may have renewed its certificate since the revocation was signed. */
@@ -188,9 +190,11 @@ public final class RevokeCommand implements Runnable {
                     + " may have a newer certificate from the issuer, which this revocation does not cover; run 'banyan revoke "
                     + revocation.name() + "' on the issuer");
         }
-        if (!issuer.exists() && IdentityDirectory.in(node.stateDirectory()).issuer().isPresent()) {
-            console.error("warning: if " + revocation.name()
-                    + " has renewed its certificate since the export, its new key is revoked only when the issuer has received this revocation");
+        if (!issuer.exists()
+                && IdentityDirectory.in(node.stateDirectory()).issuer().isPresent()) {
+            console.error(
+                    "warning: if " + revocation.name()
+                            + " has renewed its certificate since the export, its new key is revoked only when the issuer has received this revocation");
         }
     }
 

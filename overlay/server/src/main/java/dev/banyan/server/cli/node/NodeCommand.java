@@ -127,7 +127,13 @@ public final class NodeCommand implements Runnable, OwnLogging {
                 "Deletes the stopped node's key, certificate, pending hooks and knowledge of the cluster, and clears its name and address, so that the machine can join as a new node. Received files, labels and other settings are kept. The original machine is not affected. The command refuses to reset an issuer."
             },
             footer = {"banyan node reset", "banyan node reset --config /srv/banyan/node.conf"})
-    void reset(@Option(names = "--config", paramLabel = "FILE", description = "The configuration file (default: the file that 'banyan join' has written).") @Nullable Path file) {
+    void reset(
+            @Option(
+                            names = "--config",
+                            paramLabel = "FILE",
+                            description = "The configuration file (default: the file that 'banyan join' has written).")
+                    @Nullable
+                    Path file) {
         if (check || !allOverrides().isEmpty()) {
             throw new CommandFailedException("'node reset' accepts only --config", ExitCode.USAGE);
         }

@@ -330,16 +330,20 @@ class JoinCommandTest {
     /** Rewrites a node's files as if it had joined at an address that the machine has since lost. */
     private static void loseAddress(String name) throws IOException {
         String lost = "198.51.100.7";
-        Files.writeString(cluster.config(name), Files.readString(cluster.config(name)).replace("\"127.0.0.1\"", '"' + lost + '"'));
+        Files.writeString(
+                cluster.config(name),
+                Files.readString(cluster.config(name)).replace("\"127.0.0.1\"", '"' + lost + '"'));
         IdentityDirectory identity = cluster.identity(name);
-        identity.storeAddress(new IdentityDirectory.Address(lost, identity.address().orElseThrow().detected()));
+        identity.storeAddress(new IdentityDirectory.Address(
+                lost, identity.address().orElseThrow().detected()));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"edge", "core"})
     void aDetectedAddressIsDetectedAgainWhenTheNodeStarts(String role) throws IOException {
         String name = "leased-" + role;
-        cluster.joinIn(name, role.equals("core") ? cluster.token("--core") : cluster.token(), "--name", name).succeeds();
+        cluster.joinIn(name, role.equals("core") ? cluster.token("--core") : cluster.token(), "--name", name)
+                .succeeds();
         loseAddress(name);
 
         cluster.start(name);
@@ -365,11 +369,14 @@ class JoinCommandTest {
         cluster.joinIn("upgraded", token, "--name", "upgraded").succeeds();
         loseAddress("upgraded");
         Files.delete(cluster.identity("upgraded").path().resolve("address.conf"));
-        assertThat(cluster.settings("upgraded").config().getString("banyan.link.host")).isEqualTo("198.51.100.7");
+        assertThat(cluster.settings("upgraded").config().getString("banyan.link.host"))
+                .isEqualTo("198.51.100.7");
 
-        assertThat(cluster.joinIn("upgraded", token).succeeds().out()).contains("already joined", "address:  127.0.0.1");
+        assertThat(cluster.joinIn("upgraded", token).succeeds().out())
+                .contains("already joined", "address:  127.0.0.1");
 
         loseAddress("upgraded");
-        assertThat(cluster.settings("upgraded").config().getString("banyan.link.host")).isEqualTo("127.0.0.1");
+        assertThat(cluster.settings("upgraded").config().getString("banyan.link.host"))
+                .isEqualTo("127.0.0.1");
     }
 }

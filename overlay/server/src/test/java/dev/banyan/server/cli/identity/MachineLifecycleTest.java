@@ -66,19 +66,30 @@ class MachineLifecycleTest {
     }
 
     private void awaitTargets(String at, int count) {
-        await().until(() -> cluster.at(at, "members").out().lines().filter(line -> line.contains("role=web")).count() == count);
+        await().until(() -> cluster.at(at, "members")
+                        .out()
+                        .lines()
+                        .filter(line -> line.contains("role=web"))
+                        .count()
+                == count);
     }
 
     private void deploy(String at, String version, int targets) throws IOException {
         awaitTargets(at, targets);
         Path build = Files.createDirectories(root.resolve("builds/" + version + "/shop"));
         Files.writeString(build.resolve("version"), version);
-        cluster.at(at, "deploy", build.toString(), "--where", "role=web", "--min-healthy", "0s").succeeds();
+        cluster.at(at, "deploy", build.toString(), "--where", "role=web", "--min-healthy", "0s")
+                .succeeds();
     }
 
     private void rollBack(String at, int targets) {
         awaitTargets(at, targets);
-        await().until(() -> new ObjectMapper().readTree(cluster.at(at, "deployments", "shop", "--json").out()).at("/counts/CURRENT").asInt() == targets);
+        await().until(() -> new ObjectMapper()
+                        .readTree(
+                                cluster.at(at, "deployments", "shop", "--json").out())
+                        .at("/counts/CURRENT")
+                        .asInt()
+                == targets);
         cluster.at(at, "rollback", "shop").succeeds();
     }
 
@@ -90,7 +101,12 @@ class MachineLifecycleTest {
         Files.createDirectories(root.resolve(to).getParent());
         try (Stream<Path> paths = Files.walk(root.resolve(from))) {
             for (Path path : paths.toList()) {
-                Files.copy(path, root.resolve(to).resolve(root.resolve(from).relativize(path)), LinkOption.NOFOLLOW_LINKS, StandardCopyOption.COPY_ATTRIBUTES, StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(
+                        path,
+                        root.resolve(to).resolve(root.resolve(from).relativize(path)),
+                        LinkOption.NOFOLLOW_LINKS,
+                        StandardCopyOption.COPY_ATTRIBUTES,
+                        StandardCopyOption.REPLACE_EXISTING);
             }
         }
     }
@@ -101,7 +117,8 @@ class MachineLifecycleTest {
     }
 
     private TokenCluster.Run reset(String name) {
-        return TokenCluster.run("node", "reset", "--config", cluster.config(name).toString());
+        return TokenCluster.run(
+                "node", "reset", "--config", cluster.config(name).toString());
     }
 
     @Test
@@ -113,8 +130,13 @@ class MachineLifecycleTest {
         cluster.stop("web");
         copy("web", "clone");
         reset("clone").fails("still names the original's state directory");
-        Files.writeString(cluster.config("clone"), Files.readString(cluster.config("web")).replace(cluster.directory("web").toString(), cluster.directory("clone").toString())
-                + "banyan.link.port = " + FreePorts.next());
+        Files.writeString(
+                cluster.config("clone"),
+                Files.readString(cluster.config("web"))
+                                .replace(
+                                        cluster.directory("web").toString(),
+                                        cluster.directory("clone").toString())
+                        + "banyan.link.port = " + FreePorts.next());
         cluster.member("web", "main");
         cluster.join(token, "clone").fails("banyan node reset");
 
@@ -176,7 +198,9 @@ class MachineLifecycleTest {
     @Test
     void initRestoresAnIssuerOfWhichOnlyTheIssuerDirectoryWasSaved() throws IOException {
         copy("issuer/state/issuer", "backup/state/issuer");
-        Files.writeString(root.resolve("backup/node.conf"), Files.readAllLines(cluster.config("issuer")).get(0));
+        Files.writeString(
+                root.resolve("backup/node.conf"),
+                Files.readAllLines(cluster.config("issuer")).get(0));
         add("web");
         deploy("issuer", "1", 1);
         lose("issuer");
@@ -198,7 +222,10 @@ class MachineLifecycleTest {
         cluster.join(token, "thief").succeeds();
         cluster.at("issuer", "revoke", "thief").succeeds();
         Path file = Files.writeString(root.resolve("data"), "0123456789".repeat(500_000));
-        Transfer transfer = web.join("main").toCompletableFuture().join().send(file, SendOptions.defaults().withLimit(100_000));
+        Transfer transfer = web.join("main")
+                .toCompletableFuture()
+                .join()
+                .send(file, SendOptions.defaults().withLimit(100_000));
         await().until(() -> cluster.at("issuer", "transfers").out().contains("data"));
 
         String next = createAuthority();
@@ -231,7 +258,10 @@ class MachineLifecycleTest {
     void aCaWithoutAnIssuerEndorsesRecordsThatANewNodeHasAlreadyRejected() throws IOException {
         cluster.join(token, "author").succeeds();
         OverlayNode author = cluster.embed("author");
-        DurableRecord record = author.trust().records().write("note", new byte[] {1}, any -> true).join();
+        DurableRecord record = author.trust()
+                .records()
+                .write("note", new byte[] {1}, any -> true)
+                .join();
         assertThat(author.join("other")).succeedsWithin(SOON);
         await().until(() -> RecordFiles.in(root.resolve("issuer/state")).load().contains(record));
         cluster.join(token, "new").succeeds();
@@ -240,14 +270,24 @@ class MachineLifecycleTest {
         createAuthority();
         String next = root.resolve("ca2").toString();
         for (String name : List.of("issuer", "new")) {
-            TokenCluster.run("ca", "issue", name, "--replace", "--directory", next, "--into", cluster.identity(name).path().toString()).succeeds();
+            TokenCluster.run(
+                            "ca",
+                            "issue",
+                            name,
+                            "--replace",
+                            "--directory",
+                            next,
+                            "--into",
+                            cluster.identity(name).path().toString())
+                    .succeeds();
         }
         cluster.start("issuer");
         cluster.member("new", "main");
         RecordFiles received = RecordFiles.in(root.resolve("new/state"));
         assertThat(received.load()).isEmpty();
 
-        cluster.at("issuer", "ca", "endorse", "--directory", root.resolve("ca").toString()).fails("does not trust");
+        cluster.at("issuer", "ca", "endorse", "--directory", root.resolve("ca").toString())
+                .fails("does not trust");
         cluster.at("issuer", "ca", "endorse", "--directory", next).succeeds();
 
         await().until(() -> received.load().contains(record));
@@ -255,7 +295,8 @@ class MachineLifecycleTest {
 
     /** Creates the CA {@code ca2}, and returns its certificate. */
     private String createAuthority() throws IOException {
-        TokenCluster.run("ca", "init", "--directory", root.resolve("ca2").toString()).succeeds();
+        TokenCluster.run("ca", "init", "--directory", root.resolve("ca2").toString())
+                .succeeds();
         return Files.readString(root.resolve("ca2/ca.pem"));
     }
 
@@ -268,6 +309,7 @@ class MachineLifecycleTest {
     private void renew(String name) throws IOException {
         IdentityDirectory identity = cluster.identity(name);
         Renewal renewal = new Renewal(name, identity, InstantSource.system());
-        await().ignoreExceptionsInstanceOf(IOException.class).untilAsserted(() -> renewal.renew(identity.files(), new Declaration("", List.of())));
+        await().ignoreExceptionsInstanceOf(IOException.class)
+                .untilAsserted(() -> renewal.renew(identity.files(), new Declaration("", List.of())));
     }
 }

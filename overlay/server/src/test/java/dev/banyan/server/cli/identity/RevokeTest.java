@@ -312,8 +312,12 @@ class RevokeTest {
         cluster.stop("issuer");
 
         String ca = cluster.directory("issuer").resolve("state/issuer").toString();
-        assertThat(cluster.at("operator", "revoke", "thief", "--ca", ca).succeeds().out()).contains("confirmed by this node and 1 other");
+        assertThat(cluster.at("operator", "revoke", "thief", "--ca", ca)
+                        .succeeds()
+                        .out())
+                .contains("confirmed by this node and 1 other");
 
-        assertThat(hidden.trust().tls().orElseThrow().trust().revocationsOf("thief")).hasSize(1);
+        assertThat(hidden.trust().tls().orElseThrow().trust().revocationsOf("thief"))
+                .hasSize(1);
     }
 }

@@ -117,7 +117,7 @@ public final class TokenCluster implements AutoCloseable {
                     config(directory),
                     "banyan { link.port = " + FreePorts.next() + ", control.port = " + FreePorts.next() + " }");
         }
-        }
+    }
 
     private List<String> placed(List<String> command, String name, String directory) throws IOException {
         assignPorts(directory);
