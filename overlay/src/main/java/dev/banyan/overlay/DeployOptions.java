@@ -8,7 +8,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Options for a deployment. Immutable. By default, all members are targets and activate together.
+ * Options for a deployment. Immutable. By default, all members are targets and activate together. A named environment keeps its
+ * selector unless one is set, and its waves unless canaries, a batch size or waves by site are set.
  *
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
  */

@@ -36,9 +36,8 @@ public interface Deployments {
     }
 
     /**
-     * Deploys the bytes that another environment runs to this one. Members supply them, so the build is not needed. If the options are the defaults apart from
-     * the selector, the shared paths, the message and {@code supersede}, those of this environment's last rollout apply.
-     *
+     * Deploys the bytes that another environment runs to this one. Members supply them, so the build is not needed. 
+*
      * @param version a prefix of the ID of a version that was stable there; empty for its current version, which must have succeeded and be healthy
      */
     default CompletionStage<DeploymentStatus> promote(

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.ArrayList;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
@@ -30,6 +29,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -194,8 +194,12 @@ final class DeployedName {
         if (versions.current()
                 .filter(current -> current.number() == version.number())
                 .isEmpty()) {
-new SharedPaths(version.directory()).linkProvisionally(new SharedStorage(path(), opener), sharedPaths(version, content, intent), versions.current());
-version.exposeFile(content.file());
+            new SharedPaths(version.directory())
+                    .linkProvisionally(
+                            new SharedStorage(path(), opener),
+                            sharedPaths(version, content, intent),
+                            versions.current());
+            version.exposeFile(content.file());
         }
         return version.linkTarget();
     }
@@ -208,57 +212,61 @@ version.exposeFile(content.file());
     }
 
     /** The version's own shared paths, and those that are shared now, which an earlier version or another deployer may not know. */
-private List<String> sharedPaths(StoredVersion version, Content content, Intent intent) throws IOException {
-if (!content.file().isEmpty()) {
-return List.of();
-}
-Optional<StoredVersion> running = versions.current();
-List<String> inherited = new ArrayList<>(Sharing.minus(running.isEmpty() ? List.of() : new SharedPaths(running.get().directory()).linked(), intent.sharing().unshared()));
-if (isReturn(content, intent)) {
-inherited.addAll(new SharedPaths(version.directory()).linked());
-inherited.addAll(intent.kind() == Intent.Kind.ROLLBACK ? intent.sharing().shared() : List.of());
-inherited.removeIf(path -> !hasRoomFor(version, path));
-}
-Sharing all = Sharing.NONE.share(content.shared());
-for (String path : inherited) {
-all = all.share(List.of(path));
-}
-return all.shared();
-}
+    private List<String> sharedPaths(StoredVersion version, Content content, Intent intent) throws IOException {
+        if (!content.file().isEmpty()) {
+            return List.of();
+        }
+        Optional<StoredVersion> running = versions.current();
+        List<String> inherited = new ArrayList<>(Sharing.minus(
+                running.isEmpty() ? List.of() : new SharedPaths(running.get().directory()).linked(),
+                intent.sharing().unshared()));
+        if (isReturn(content, intent)) {
+            inherited.addAll(new SharedPaths(version.directory()).linked());
+            inherited.addAll(
+                    intent.kind() == Intent.Kind.ROLLBACK ? intent.sharing().shared() : List.of());
+            inherited.removeIf(path -> !hasRoomFor(version, path));
+        }
+        Sharing all = Sharing.NONE.share(content.shared());
+        for (String path : inherited) {
+            all = all.share(List.of(path));
+        }
+        return all.shared();
+    }
 
-private static boolean isReturn(Content content, Intent intent) {
-return intent.kind() != Intent.Kind.DEPLOY || !intent.desired().equals(content);
-}
+    private static boolean isReturn(Content content, Intent intent) {
+        return intent.kind() != Intent.Kind.DEPLOY || !intent.desired().equals(content);
+    }
 
-private static boolean hasRoomFor(StoredVersion version, String path) {
-try {
-SharedPaths.requireParents(version.files(), List.of(path));
-return true;
-} catch (StoreException e) {
-LOG.warn("{} runs without a path that later versions share: {}", version.directory(), e.getMessage());
-return false;
-}
-}
+    private static boolean hasRoomFor(StoredVersion version, String path) {
+        try {
+            SharedPaths.requireParents(version.files(), List.of(path));
+            return true;
+        } catch (StoreException e) {
+            LOG.warn("{} runs without a path that later versions share: {}", version.directory(), e.getMessage());
+            return false;
+        }
+    }
 
-private void link(StoredVersion version, Content content, Intent intent) throws IOException {
-SharedPaths paths = new SharedPaths(version.directory());
-SharedStorage storage = new SharedStorage(path(), opener);
-List<String> all = sharedPaths(version, content, intent);
-List<String> own = Sharing.NONE.share(paths.linked()).share(content.shared()).shared();
-try {
-paths.link(storage, all, versions.current());
-} catch (IOException e) {
-if (!isReturn(content, intent) || all.equals(own)) {
-throw e;
-}
-// A rollback must work on a full disk. The next deployment links the paths again, and merges their data.
-LOG.warn("cannot link {} into {}: {}", Sharing.minus(all, own), version.directory(), e.toString());
-paths.link(storage, own, versions.current());
-}
-version.exposeFile(content.file());
-}
+    private void link(StoredVersion version, Content content, Intent intent) throws IOException {
+        SharedPaths paths = new SharedPaths(version.directory());
+        SharedStorage storage = new SharedStorage(path(), opener);
+        List<String> all = sharedPaths(version, content, intent);
+        List<String> own =
+                Sharing.NONE.share(paths.linked()).share(content.shared()).shared();
+        try {
+            paths.link(storage, all, versions.current());
+        } catch (IOException e) {
+            if (!isReturn(content, intent) || all.equals(own)) {
+                throw e;
+            }
+            // A rollback must work on a full disk. The next deployment links the paths again, and merges their data.
+            LOG.warn("cannot link {} into {}: {}", Sharing.minus(all, own), version.directory(), e.toString());
+            paths.link(storage, own, versions.current());
+        }
+        version.exposeFile(content.file());
+    }
 
-/** A rollback must work on a full disk. */
+    /** A rollback must work on a full disk. */
     private void record(StoredVersion version, VersionMetadata metadata) {
         try {
             versions.rewrite(version, metadata);

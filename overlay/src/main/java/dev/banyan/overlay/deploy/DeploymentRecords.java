@@ -10,7 +10,6 @@ import dev.banyan.overlay.records.core.RecordId;
 import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Revocation;
-import java.lang.ref.SoftReference;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +45,7 @@ public final class DeploymentRecords {
     private final LedgerIndex index = new LedgerIndex();
 
     private final ForeignLedgers foreign = new ForeignLedgers();
-private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
+    private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
 
     /** @param stored the records with which the service has started */
     public DeploymentRecords(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
@@ -96,9 +95,9 @@ private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>(
         try {
             return Optional.of(LedgerCodec.decode(record.body()));
         } catch (IllegalArgumentException e) {
-            
-                LOG.warn("ignoring the deployment record {}: {}", record, e.getMessage());
-return Optional.empty();
+
+            LOG.warn("ignoring the deployment record {}: {}", record, e.getMessage());
+            return Optional.empty();
         }
     }
 

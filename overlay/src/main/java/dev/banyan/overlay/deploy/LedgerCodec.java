@@ -100,10 +100,10 @@ final class LedgerCodec {
     }
 
     static Entry decode(byte[] body) {
-return decode(body, INFLATED_BYTES_MAX);
-}
+        return decode(body, INFLATED_BYTES_MAX);
+    }
 
-static Entry decode(byte[] body, int inflatedBytesMax) {
+    static Entry decode(byte[] body, int inflatedBytesMax) {
         FieldReader outer = new FieldReader(body);
         if (!outer.text().equals(FORMAT)) {
             throw new IllegalArgumentException("its format is unknown; upgrade Banyan");

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.function.Supplier;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.digest.Sha256;
@@ -16,6 +15,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -112,14 +112,14 @@ final class LedgerIndex {
      * stale copy of that record has a lower sequence, so it cannot bring the deployment back.
      *
      * @param mayAdd whether the author is below its quota
- * @param foreign the records of authors that this node does not follow, but other members may
+     * @param foreign the records of authors that this node does not follow, but other members may
      */
     Optional<Slot> slot(String author, String group, DeploymentKey key, boolean mayAdd, Supplier<LedgerIndex> foreign) {
-Map<RecordId, LedgerCodec.Entry> own = entriesOf(author);
+        Map<RecordId, LedgerCodec.Entry> own = entriesOf(author);
         List<Slot> reusable = new ArrayList<>();
         for (Map.Entry<RecordId, LedgerCodec.Entry> record : own.entrySet()) {
             LedgerCodec.Entry entry = record.getValue();
-            
+
             if (entry.group().equals(group) && entry.key().equals(key)) {
                 return Optional.of(new Slot(record.getKey().key(), entry.tombstones()));
             }
@@ -139,32 +139,34 @@ Map<RecordId, LedgerCodec.Entry> own = entriesOf(author);
         return reusable.stream()
                 .sorted(Comparator.comparingLong(
                         slot -> slot.tombstones().get(0).createdMillis()))
-                .map(slot -> trimmed(slot, one -> overrides(one, author) || foreign.get().overrides(one, author)))
-// Unauthorised authors must not be able to block all records.
-.map(slot -> trimmed(slot, one -> overrides(one, author)))
+                .map(slot -> trimmed(
+                        slot, one -> overrides(one, author) || foreign.get().overrides(one, author)))
+                // Unauthorised authors must not be able to block all records.
+                .map(slot -> trimmed(slot, one -> overrides(one, author)))
                 .filter(slot -> LedgerCodec.fits(slot.tombstones()))
                 .findFirst();
     }
 
     private synchronized Map<RecordId, LedgerCodec.Entry> entriesOf(String author) {
-Map<RecordId, LedgerCodec.Entry> own = new TreeMap<>(entries);
-own.keySet().removeIf(id -> !id.author().equals(author));
-return own;
-}
+        Map<RecordId, LedgerCodec.Entry> own = new TreeMap<>(entries);
+        own.keySet().removeIf(id -> !id.author().equals(author));
+        return own;
+    }
 
-/** Whether another author's record would bring the deployment back without the tombstone. */
-private boolean overrides(Tombstone tombstone, String author) {
-return heads(tombstone.group(), tombstone.key(), id -> !id.author().equals(author)).stream().anyMatch(head -> !head.intent().removes() && head.intent().number() <= tombstone.number());
-}
+    /** Whether another author's record would bring the deployment back without the tombstone. */
+    private boolean overrides(Tombstone tombstone, String author) {
+        return heads(tombstone.group(), tombstone.key(), id -> !id.author().equals(author)).stream()
+                .anyMatch(head -> !head.intent().removes() && head.intent().number() <= tombstone.number());
+    }
 
-/** Drops the oldest tombstones that do not fit and are not needed. */
-private static Slot trimmed(Slot slot, Predicate<Tombstone> isNeeded) {
-List<Tombstone> kept = new ArrayList<>(slot.tombstones());
-for (int index = kept.size() - 1; index > 0 && !LedgerCodec.fits(kept); index--) {
-if (!isNeeded.test(kept.get(index))) {
-kept.remove(index);
-}
-}
-return new Slot(slot.key(), kept);
-}
+    /** Drops the oldest tombstones that do not fit and are not needed. */
+    private static Slot trimmed(Slot slot, Predicate<Tombstone> isNeeded) {
+        List<Tombstone> kept = new ArrayList<>(slot.tombstones());
+        for (int index = kept.size() - 1; index > 0 && !LedgerCodec.fits(kept); index--) {
+            if (!isNeeded.test(kept.get(index))) {
+                kept.remove(index);
+            }
+        }
+        return new Slot(slot.key(), kept);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.OverlayException;
@@ -57,14 +58,13 @@ final class OperatorCommands {
      *
      * @param selector as given, or that of the environment
      */
-    record Request(DeploymentKey key, String selector, DeployOptions options, Survey survey) {}
+    record Request(DeploymentKey key, String selector, Strategy strategy, DeployOptions options, Survey survey) {}
 
-    /** A version to deploy, with the options that depend on its origin, and warnings. */
+    /** A version to deploy, with the text for the history and warnings. */
     record Build(
             Content content,
             String fingerprint,
             long contentBytes,
-            Strategy strategy,
             String message,
             List<String> notes) {}
 
@@ -103,7 +103,17 @@ final class OperatorCommands {
                 options.bake());
     }
 
-    CompletableFuture<Started> deploy(Origin origin, DeploymentKey key, DeployOptions options) {
+    /** A named environment keeps its waves, so that a forgotten option does not switch all its members at once. */
+private Strategy strategy(DeploymentKey key, DeployOptions options) {
+Strategy given = strategy(options);
+return context.trusted(key).live()
+.filter(head -> !key.environment().isEmpty() && given.canary() == 0 && given.batch() == 0 && !given.bySite())
+.map(head -> head.intent().strategy())
+.map(last -> new Strategy(last.canary(), last.batch(), last.percent(), given.interval().isZero() ? last.interval() : given.interval(), last.manual(), last.bySite(), given.gate(), given.keepVersions(), given.bake()))
+.orElse(given);
+}
+
+CompletableFuture<Started> deploy(Origin origin, DeploymentKey key, DeployOptions options) {
         return request(key, options)
                 .thenCompose(request -> origin.get(request, false).thenCompose(build -> {
                     List<String> notes = notes(request, build);
@@ -129,7 +139,7 @@ final class OperatorCommands {
                                     key.name(),
                                     build.content().version(),
                                     build.contentBytes(),
-                                    WavePlanner.all(build.strategy(), survey),
+                                    WavePlanner.all(request.strategy(), survey),
                                     targets.stream()
                                             .filter(member -> !holders.contains(member))
                                             .toList(),
@@ -146,7 +156,7 @@ final class OperatorCommands {
                 stamp(build.message()),
                 Assignment.of(request.selector(), build.content(), build.fingerprint()),
                 options.unshared(),
-                build.strategy(),
+                request.strategy(),
                 options.supersede());
     }
 
@@ -160,7 +170,11 @@ final class OperatorCommands {
         Commands commands = commands(request.key(), request.survey());
         List<String> notes = new ArrayList<>(build.notes());
         commands.selectorChange(request.selector()).ifPresent(notes::add);
-        List<String> named = build.content().shared();
+        if (!request.strategy().equals(strategy(request.options()))) {
+notes.add("using the waves of the last deployment of " + request.key() + "; --canary or --batch overrides them");
+}
+Sharing.minus(request.options().unshared(), commands.sharing(List.of(), List.of()).shared()).forEach(path -> notes.add("--unshare names " + path + ", which this deployment does not share"));
+List<String> named = build.content().shared();
         List<String> inherited = Sharing.minus(
                 commands.sharing(named, request.options().unshared()).shared(), named);
         if (!inherited.isEmpty() && build.content().file().isEmpty()) {
@@ -191,8 +205,9 @@ final class OperatorCommands {
             requireSupport(key, options, survey);
             Commands commands = commands(key, survey);
             requireNoOverlap(commands, key, selector);
-            commands.requireDeployable(selector, strategy(options), options.supersede());
-            return new Request(key, selector, options, survey);
+            Strategy strategy = strategy(key, options);
+commands.requireDeployable(selector, strategy, options.supersede());
+return new Request(key, selector, strategy, options, survey);
         });
     }
 
@@ -253,7 +268,7 @@ final class OperatorCommands {
                             name,
                             context.host().self());
             return new Build(
-                    content, fingerprint, source.contentBytes(), strategy(options), options.message(), source.notes());
+                    content, fingerprint, source.contentBytes(), options.message(), source.notes());
         } catch (IOException e) {
             throw new OverlayException(
                     String.valueOf(StoreException.of("deploy", path, e).getMessage()), e);
@@ -282,24 +297,9 @@ final class OperatorCommands {
                     .share(Sharing.minus(content.shared(), options.unshared()))
                     .share(options.shared())
                     .shared();
-            Optional<Strategy> inherited = context.trusted(request.key())
-                    .live()
-                    .map(head -> head.intent().strategy())
-                    .filter(last -> strategy(options).equals(strategy(DeployOptions.defaults()))
-                            && !last.equals(strategy(options)));
-            Build build = new Build(
-                    content.withShared(shared),
-                    tested.fingerprint(),
-                    content.streamBytes(),
-                    inherited.orElse(strategy(options)),
-                    options.message().isEmpty()
-                            ? "promoted from " + Environments.text(from.environment())
-                            : options.message(),
-                    inherited
-                            .map(last -> "using the rollout options of the last deployment of " + request.key())
-                            .stream()
-                            .toList());
-            return requireHolder(from, content).thenApply(held -> build);
+            Build build = new Build(content.withShared(shared), tested.fingerprint(), content.streamBytes(),
+options.message().isEmpty() ? "promoted from " + Environments.text(from.environment()) : options.message(), List.of());
+return requireHolder(from, content).thenApply(held -> build);
         });
     }
 
@@ -368,8 +368,7 @@ final class OperatorCommands {
                                     .equals(commands.ledger().stable());
                     List<String> notes = continues
                             ? List.of(
-                                    "continuing the unfinished rollback; to go further back, choose a version with --version-id")
-                            : List.of();
+                                    "continuing the unfinished rollback; to go further back, choose a version with --version-id") : head.intent().kind() == Intent.Kind.ROLLBACK && request.version().isEmpty() && request.scope().isEmpty() ? List.of("the last rollback has finished, so this one goes back a further version") : List.of();
                     return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
                             .thenCompose(held -> execute(key, survey, current -> current.rollback(stamp, request)))
                             .thenApply(generation -> new Started(generation.id(), notes));

@@ -234,33 +234,48 @@ public final class Hooks implements AutoCloseable {
      * @param told receives the result, unless the node stops first; must not block
      */
     public void check(List<String> command, Invocation invocation, Consumer<HookRun> told) {
-        deployedRuns.execute(() -> runOnce(HookProcess.Role.HEALTH_CHECK, command, invocation, UUID.randomUUID().toString()).ifPresent(told));
-}
+        deployedRuns.execute(() -> runOnce(
+                        HookProcess.Role.HEALTH_CHECK,
+                        command,
+                        invocation,
+                        UUID.randomUUID().toString())
+                .ifPresent(told));
+    }
 
-/** Runs another hook of a deployment. If the node dies, its next start ends the hook. The result is reported as for {@link #check}. */
-public void runLifecycle(List<String> command, Invocation invocation, Consumer<HookRun> told) {
-String run = UUID.randomUUID().toString();
-HookRecord note = new HookRecord(HookRecord.FORMAT, invocation.target.toString(), HookRecord.DEPLOYMENT + run, invocation.source, invocation.version, 0, false, run, Optional.empty());
-// Through the desk, which ends the hooks of the previous start first.
-desk.execute(() -> deployedRuns.execute(() -> {
-writeIfPossible(note);
-runOnce(HookProcess.Role.HOOK, command, invocation, run).ifPresent(result -> {
-notes.remove(note);
-told.accept(result);
-});
-}));
-}
+    /** Runs another hook of a deployment. If the node dies, its next start ends the hook. The result is reported as for {@link #check}. */
+    public void runLifecycle(List<String> command, Invocation invocation, Consumer<HookRun> told) {
+        String run = UUID.randomUUID().toString();
+        HookRecord note = new HookRecord(
+                HookRecord.FORMAT,
+                invocation.target.toString(),
+                HookRecord.DEPLOYMENT + run,
+                invocation.source,
+                invocation.version,
+                0,
+                false,
+                run,
+                Optional.empty());
+        // Through the desk, which ends the hooks of the previous start first.
+        desk.execute(() -> deployedRuns.execute(() -> {
+            writeIfPossible(note);
+            runOnce(HookProcess.Role.HOOK, command, invocation, run).ifPresent(result -> {
+                notes.remove(note);
+                told.accept(result);
+            });
+        }));
+    }
 
-private Optional<HookRun> runOnce(HookProcess.Role role, List<String> command, Invocation invocation, String run) {
-try {
-Duration timeout = role == HookProcess.Role.HOOK ? settings.timeout() : CHECK_TIMEOUT;
-return execute(new HookProcess(role, command, environment(invocation, run), timeout, invocation::isCancelled));
-} catch (IOException e) {
-return Optional.of(HookRun.failed("it did not run: " + e, List.of()));
-}
-}
+    private Optional<HookRun> runOnce(HookProcess.Role role, List<String> command, Invocation invocation, String run) {
+        try {
+            Duration timeout = role == HookProcess.Role.HOOK ? settings.timeout() : CHECK_TIMEOUT;
+            return execute(
+                    new HookProcess(role, command, environment(invocation, run), timeout, invocation::isCancelled));
+        } catch (IOException e) {
+            return Optional.of(HookRun.failed("it did not run: " + e, List.of()));
+        }
+    }
 
-/** It did not get its name. */
+    /** It did not get its name. */
     public void forget(Owed owed) {
         desk.execute(() -> notes.remove(owed.note));
     }
@@ -352,10 +367,10 @@ return Optional.of(HookRun.failed("it did not run: " + e, List.of()));
                 deployed.orElseGet(() -> new Invocation(note.source(), note.path(), note.version(), Map.of()));
         try {
             if (deployed.isPresent()) {
-writeIfPossible(note.begun(run));
-} else {
-notes.write(note.begun(run));
-}
+                writeIfPossible(note.begun(run));
+            } else {
+                notes.write(note.begun(run));
+            }
             // What has worked before is undone by this run, perhaps.
             removeOthersThatHaveEnded(note);
             HookProcess process = new HookProcess(
@@ -380,7 +395,7 @@ notes.write(note.begun(run));
         try {
             notes.write(note);
         } catch (IOException e) {
-            
+
             LOG.warn("cannot record the hook for {}; running it nevertheless: {}", note.target(), e.toString());
         }
     }

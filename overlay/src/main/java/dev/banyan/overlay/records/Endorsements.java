@@ -18,8 +18,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -34,6 +36,26 @@ public final class Endorsements {
     private static final int ENTRIES_MAX = 128;
 
     private Endorsements() {}
+
+    /** Returns the records that these CAs have signed, certified or endorsed. Blocks. */
+    public static List<DurableRecord> verified(List<DurableRecord> records, List<X509Certificate> authorities) {
+        PeerTrust trust = new PeerTrust(authorities);
+        List<DurableRecord> signed = records.stream()
+                .filter(record -> RecordSignatures.isValid(record, trust))
+                .toList();
+        Set<String> endorsed = signed.stream()
+                .filter(record -> subjectOf(record).isPresent())
+                .flatMap(record -> entries(record).stream())
+                .collect(Collectors.toSet());
+        return Stream.concat(
+                        signed.stream(),
+                        records.stream()
+                                .filter(record -> proofOfNode(record)
+                                        .filter(proof -> endorsed.contains(entry(record, proof)))
+                                        .isPresent()))
+                .distinct()
+                .toList();
+    }
 
     /**
      * Signs whatever a node that trusts only this CA still needs to accept all known records. Blocks.

@@ -106,7 +106,11 @@ public final class SourcePolicy {
     public void keepSigned(String group, TransferHeader exact, byte[] digest, Outgoing transfer) {
         Optional<TransferSignature> first = transfer.presigned().or(() -> sign(group, exact, digest));
         first.ifPresent(transfer.publish());
-        if (first.isPresent() && tls.isPresent()) {
+        if (first.isPresent()
+                && tls.isPresent()
+                && transfer.presigned()
+                        .filter(stored -> !mayRenew(stored, tls.get().trust()))
+                        .isEmpty()) {
             NodeTls own = tls.get();
             byte[] statement = transfer.presigned().isPresent()
                     ? statement(group, exact, digest, own.signer())
@@ -114,6 +118,15 @@ public final class SourcePolicy {
             SignatureRenewal renewal = new SignatureRenewal(own, statement, first.get(), transfer.publish());
             own.watch(renewal, transfer.ended());
             Callbacks.POOL.execute(renewal);
+        }
+    }
+
+    /** This node must not vouch for a version whose source has been revoked. */
+    private static boolean mayRenew(TransferSignature stored, PeerTrust trust) {
+        try {
+            return trust.covering(Proof.decode(stored.proof()).signer()).isEmpty();
+        } catch (IllegalArgumentException e) {
+            return false;
         }
     }
 

@@ -24,7 +24,8 @@ class LedgerIndexTest {
                 author,
                 "main",
                 key,
-                records.stream().filter(id -> id.author().equals(author)).count() < QUOTA, LedgerIndex::new);
+                records.stream().filter(id -> id.author().equals(author)).count() < QUOTA,
+                LedgerIndex::new);
         slot.ifPresent(chosen -> {
             RecordId id = new RecordId(author, chosen.key());
             records.add(id);

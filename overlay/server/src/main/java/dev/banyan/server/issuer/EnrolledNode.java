@@ -62,8 +62,11 @@ public record EnrolledNode(
                 first);
     }
 
-    /** This name on a machine whose certificate does not descend from the registered one. */
-    EnrolledNode startingWith(X509Certificate certificate) {
+    /** This name with a certificate for an unregistered key. Only one that starts after all registered ones cannot descend from them. */
+    EnrolledNode continuedBy(X509Certificate certificate) {
+        if (First.of(certificate).validFromMillis() <= validFromMillis) {
+            return this;
+        }
         return new EnrolledNode(name, keyId, edge, validFromMillis, token, byName, declaration, First.of(certificate));
     }
 

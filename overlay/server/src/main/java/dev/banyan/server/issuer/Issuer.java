@@ -301,7 +301,7 @@ public final class Issuer {
                     + current.getNotAfter().toInstant() + ", more than " + Durations.text(settings.renewalGrace())
                     + " ago (banyan.issuer.renewal-grace); run 'banyan join' with a new token");
         }
-        EnrolledNode node = same.or(() -> known.map(other -> other.startingWith(current)))
+        EnrolledNode node = same.or(() -> known.map(other -> other.continuedBy(current)))
                 .orElseGet(() -> EnrolledNode.imported(name, current));
         List<X509Certificate> chain =
                 request.purpose() == EnrolRequest.Purpose.RENEW ? issueSuccessor(received, now) : request.chain();

@@ -82,19 +82,21 @@ public record SharedPaths(Path holder) {
      * @param running the current version, whose data at these paths is carried over
      */
     public void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running) throws IOException {
-link(shared, paths, running, false);
-}
+        link(shared, paths, running, false);
+    }
 
-/**
- * Links these paths for a migration. A path that the running version does not share yet leads into that version, because a copy would diverge before the
- * switch. {@link #link} replaces such links.
- */
-public void linkProvisionally(SharedStorage shared, List<String> paths, Optional<StoredVersion> running) throws IOException {
-link(shared, paths, running, true);
-}
+    /**
+     * Links these paths for a migration. A path that the running version does not share yet leads into that version, because a copy would diverge before the
+     * switch. {@link #link} replaces such links.
+     */
+    public void linkProvisionally(SharedStorage shared, List<String> paths, Optional<StoredVersion> running)
+            throws IOException {
+        link(shared, paths, running, true);
+    }
 
-private void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running, boolean isProvisional) throws IOException {
-Path storage = shared.root();
+    private void link(SharedStorage shared, List<String> paths, Optional<StoredVersion> running, boolean isProvisional)
+            throws IOException {
+        Path storage = shared.root();
         List<String> before = linked();
         for (String path : before) {
             if (!paths.contains(path)) {
@@ -110,11 +112,11 @@ Path storage = shared.root();
             Path relative = Path.of(path);
             Path inVersion = createParents(Versions.filesIn(holder), relative);
             if (isProvisional && running.isPresent() && shared.isInUse(relative, running.get())) {
-unlink(relative, storage);
-replace(inVersion, relative, running.get().files());
-continue;
-}
-shared.prepare(path, running, Versions.filesIn(holder));
+                unlink(relative, storage);
+                replace(inVersion, relative, running.get().files());
+                continue;
+            }
+            shared.prepare(path, running, Versions.filesIn(holder));
             if (!isLink(inVersion, storage.resolve(relative))) {
                 replace(inVersion, relative, storage);
             }
@@ -130,20 +132,23 @@ shared.prepare(path, running, Versions.filesIn(holder));
     }
 
     /** Whether a link leads to the same path in the shared storage or in another version. */
-private boolean isOwnLink(Path link, Path relative, Path storage) throws IOException {
-if (!Files.isSymbolicLink(link)) {
-return false;
-}
-Path target = link.resolveSibling(Files.readSymbolicLink(link)).normalize();
-Path own = holder.normalize();
-return isLink(link, storage.resolve(relative)) || (target.endsWith(relative) && target.startsWith(Objects.requireNonNull(own.getParent())) && !target.startsWith(own));
-}
+    private boolean isOwnLink(Path link, Path relative, Path storage) throws IOException {
+        if (!Files.isSymbolicLink(link)) {
+            return false;
+        }
+        Path target = link.resolveSibling(Files.readSymbolicLink(link)).normalize();
+        Path own = holder.normalize();
+        return isLink(link, storage.resolve(relative))
+                || (target.endsWith(relative)
+                        && target.startsWith(Objects.requireNonNull(own.getParent()))
+                        && !target.startsWith(own));
+    }
 
-private void replace(Path inVersion, Path relative, Path storage) throws IOException {
+    private void replace(Path inVersion, Path relative, Path storage) throws IOException {
         whileWritable(inVersion, () -> {
-if (isOwnLink(inVersion, relative, storage)) {
-AtomicFile.at(inVersion).delete();
-}
+            if (isOwnLink(inVersion, relative, storage)) {
+                AtomicFile.at(inVersion).delete();
+            }
             if (Files.exists(inVersion, LinkOption.NOFOLLOW_LINKS)) {
                 Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
                 // If the link has been replaced since an earlier activation, the original is already there.

@@ -99,11 +99,13 @@ public final class SharedStorage {
     }
 
     /** Whether the data of a path is still in the running version. A file that is as it was sent yields to existing storage. */
-boolean isInUse(Path relative, StoredVersion running) throws IOException {
-return isPlain(running.files(), relative) && !(Files.exists(root.resolve(relative)) && ignored(running, relative).contains(relative));
-}
+    boolean isInUse(Path relative, StoredVersion running) throws IOException {
+        return isPlain(running.files(), relative)
+                && !(Files.exists(root.resolve(relative))
+                        && ignored(running, relative).contains(relative));
+    }
 
-/** Whether a path that nobody supplies is created as a directory. */
+    /** Whether a path that nobody supplies is created as a directory. */
     static boolean isDirectory(String path) {
         return path.endsWith("/")
                 || !String.valueOf(Path.of(path).getFileName()).contains(".");

@@ -32,13 +32,25 @@ public record DeploymentReport(
     }
 
     /** One member; see {@link DeploymentStatus.Member}. */
-public record Member(String name, DeploymentStatus.MemberState state, String version, String detail, List<String> output, boolean unhealthy) {
-static Member of(DeploymentStatus.Member member) {
-return new Member(member.name(), member.state(), member.version(), member.detail(), member.output(), member.unhealthy());
-}
-}
+    public record Member(
+            String name,
+            DeploymentStatus.MemberState state,
+            String version,
+            String detail,
+            List<String> output,
+            boolean unhealthy) {
+        static Member of(DeploymentStatus.Member member) {
+            return new Member(
+                    member.name(),
+                    member.state(),
+                    member.version(),
+                    member.detail(),
+                    member.output(),
+                    member.unhealthy());
+        }
+    }
 
-public static DeploymentReport of(DeploymentStatus status) {
+    public static DeploymentReport of(DeploymentStatus status) {
         Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
         for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
             counts.put(state, status.count(state));

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.deploy;
 
+import java.util.Objects;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import picocli.CommandLine.Option;
@@ -13,7 +14,8 @@ final class Confirmation {
     private boolean yes;
 
     /** Some CI systems give their jobs a terminal that nobody reads. */
-    boolean isNeeded(Console console) {
+    @SuppressWarnings("SystemConsoleNull") // The launcher has checked the output streams.
+boolean isNeeded(Console console) {
         return !yes
                 && console.outIsTerminal()
                 && console.errIsTerminal()
@@ -24,7 +26,7 @@ final class Confirmation {
     /** Throws {@link CommandFailedException} unless the operator agrees. */
     void require(Console console, String warning) {
         console.note("banyan: " + warning);
-        String answer = System.console().readLine("Continue? [y/N] ");
+        String answer = Objects.requireNonNull(System.console()).readLine("Continue? [y/N] ");
         if (answer == null || !answer.strip().matches("(?i)y|yes")) {
             throw new CommandFailedException("nothing was changed; --yes skips the question");
         }

@@ -90,10 +90,10 @@ final class DeployArguments {
                         .filter(head -> !head.selector().equals(String.join(",", where)))
                         .isPresent()) {
             request.plan().selectorChange().ifPresent(change -> {
-confirmation.require(console, change);
-monitor.omit(change);
-});
-}
+                confirmation.require(console, change);
+                monitor.omit(change);
+            });
+        }
         monitor.follow(client, request.start(), wait.limit());
     }
 }

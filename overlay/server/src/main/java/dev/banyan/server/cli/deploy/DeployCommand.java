@@ -80,15 +80,25 @@ public final class DeployCommand implements Runnable {
     @Override
     public void run() {
         Optional<ProjectFile> project = projects.find(name);
+if (project.isEmpty()) {
+projects.find(null).ifPresent(other -> console.note("banyan: ignoring " + other.file() + ", which describes " + other.name() + ", not " + name));
+}
         Path path = path(project.flatMap(ProjectFile::path));
         String deployed =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));
         // Anything else that is deployed from the repository must not replace the application.
-boolean isImplied = name == null && !path.endsWith(deployed) && project.filter(found -> found.path().map(usual -> !usual.equals(path)).orElse(environment == null)).isPresent();
-if (isImplied) {
-throw new ParameterException(spec.commandLine(), "the project file describes " + deployed + ", and " + path + " is not its 'path'; add --name to say what it is");
-}
-project.ifPresent(found -> environment = found.applyTo(spec, environment));
+        boolean isImplied = name == null
+                && !path.endsWith(deployed)
+                && project.filter(found ->
+                                found.path().map(usual -> !usual.equals(path)).orElse(environment == null))
+                        .isPresent();
+        if (isImplied) {
+            throw new ParameterException(
+                    spec.commandLine(),
+                    "the project file describes " + deployed + ", and " + path
+                            + " is not its 'path'; add --name to say what it is");
+        }
+        project.ifPresent(found -> environment = found.applyTo(spec, environment));
         DeployOptions options = arguments.options(spec, directories::options);
         DeploymentClient client = node.client().deployments().in(environment);
         arguments.execute(
@@ -110,5 +120,5 @@ project.ifPresent(found -> environment = found.applyTo(spec, environment));
                     "FILE must be a directory or a file, was '" + file + "'; use . for the working directory");
         }
         return file.toAbsolutePath().normalize();
-}
+    }
 }

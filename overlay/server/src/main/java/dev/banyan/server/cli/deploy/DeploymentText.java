@@ -1,11 +1,11 @@
 package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentPlan;
-import dev.banyan.server.admin.json.DeploymentReport.Member;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.json.DeploymentReport.Member;
 import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
@@ -167,8 +167,9 @@ final class DeploymentText {
                                 : " (stable: " + version(generation.stableVersion()) + ")")));
         rows.add(List.of(
                 "generation",
-                generation.number() + ": " + generation.action() + (generation.action().equals("rollback") ? " to " : " of ") + version(generation.version()) + " by "
-                        + generation.author() + " at " + generation.created()));
+                generation.number() + ": " + generation.action()
+                        + (generation.action().equals("rollback") ? " to " : " of ") + version(generation.version())
+                        + " by " + generation.author() + " at " + generation.created()));
         rows.add(List.of("message", generation.message()));
         rows.add(List.of("where", generation.selector()));
         rows.add(List.of("waves", report.wave() == 0 ? "" : waves(report)));

@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.deploy;
 
-import java.io.UncheckedIOException;
-import java.io.IOException;
+import java.util.Set;
+import java.util.HashSet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -10,6 +10,8 @@ import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValueType;
 import dev.banyan.server.cli.options.DirectoryArguments;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -54,7 +56,10 @@ record ProjectFile(Path file, Config config) {
             "keep-versions",
             "timeout");
 
-    /** The option that names the file. */
+    /** Adding a pattern must not deploy a file that another one excludes. */
+private static final List<String> CUMULATIVE = List.of("shared", "exclude", "include");
+
+/** The option that names the file. */
     static final class Locator {
         @Option(
                 names = "--project",
@@ -93,16 +98,18 @@ record ProjectFile(Path file, Config config) {
         return upwards.stream()
                 .limit(below == upwards.size() ? 1 : below + 1)
                 .map(one -> one.resolve(NAME))
-                .filter(file -> Files.exists(file) && (directory.equals(file.getParent()) || haveSameOwner(file, directory))).findFirst();
-}
+                .filter(file ->
+                        Files.exists(file) && (directory.equals(file.getParent()) || haveSameOwner(file, directory)))
+                .findFirst();
+    }
 
-private static boolean haveSameOwner(Path one, Path other) {
-try {
-return Files.getOwner(one).equals(Files.getOwner(other));
-} catch (IOException e) {
-throw new UncheckedIOException(e);
-}
-}
+    private static boolean haveSameOwner(Path one, Path other) {
+        try {
+            return Files.getOwner(one).equals(Files.getOwner(other));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
 
     static ProjectFile read(Path file) {
         ProjectFile project = new ProjectFile(
@@ -162,13 +169,18 @@ throw new UncheckedIOException(e);
                     file + " defines the environments " + String.join(", ", all.keySet())
                             + (given == null ? "; name one with --environment" : ", but not '" + given + "'"));
         }
-        parse(own.withFallback(common())).forEach((option, value) -> {
-            if (command.findOption(option) != null
-                    && !command.commandLine().getParseResult().hasMatchedOption(option)) {
-                command.findOption(option).setValue(value);
-            }
-        });
-        return environment;
+        Set<String> decided = new HashSet<>();
+for (Config level : List.of(own, common())) {
+parse(level).forEach((key, value) -> {
+OptionSpec option = command.findOption(key);
+if (option != null && CUMULATIVE.contains(key)) {
+option.setValue(Stream.concat(((List<?>) value).stream(), option.<List<?>>getValue().stream()).toList());
+} else if (option != null && decided.add(key) && !command.commandLine().getParseResult().hasMatchedOption(key)) {
+option.setValue(value);
+}
+});
+}
+return environment;
     }
 
     /** Converts the values as the command line would, by option. */

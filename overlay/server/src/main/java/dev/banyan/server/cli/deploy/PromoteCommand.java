@@ -20,7 +20,7 @@ import picocli.CommandLine.Spec;
         name = "promote",
         description = {
             "Deploy one environment's version to another.",
-            "Members supply the tested bytes, so the build is not needed. Without rollout options, here or in the project file, those of the environment's last deployment apply. To continue after canaries, use 'resume' instead."
+            "Members supply the tested bytes, so the build is not needed. Without --canary, --batch or --by-site, the environment keeps its waves. To continue after canaries, use 'resume' instead."
         },
         footer = {"banyan deployments promote shop --from test --to live"})
 final class PromoteCommand implements Runnable {

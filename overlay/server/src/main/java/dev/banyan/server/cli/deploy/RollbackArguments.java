@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.deploy;
 
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
@@ -87,16 +88,14 @@ public final class RollbackArguments {
             Optional<String> version,
             Optional<Selector> where) {
         DeploymentClient client = deployments.in(environment);
-        if (version.isEmpty()
-                && confirmation.isNeeded(console)
-                && client.head(name)
-                        .filter(head -> head.action().equals("rollback"))
-                        .isPresent()
-                && client.status(name).succeeded()) {
-            confirmation.require(
-                    console, "the last rollback of " + name + " has finished, so this one goes back a further version");
-        }
-        Map<String, Object> fields = new TreeMap<>();
+        Optional<GenerationLine> head = version.isEmpty() && confirmation.isNeeded(console) ? client.head(name) : Optional.empty();
+if (head.filter(last -> last.action().equals("rollback")).isPresent() && client.status(name).succeeded()) {
+confirmation.require(console, name + " has already been rolled back to version " + DeploymentText.version(head.get().version()) + "; this rollback would undo that version too");
+if (!client.head(name).equals(head)) {
+throw new CommandFailedException("another command has changed " + name + " in the meantime, so nothing was rolled back; check 'banyan deployments'");
+}
+}
+Map<String, Object> fields = new TreeMap<>();
         version.ifPresent(digits -> fields.put("version", digits));
         where.ifPresent(selector -> fields.put("where", selector.toString()));
         if (now) {

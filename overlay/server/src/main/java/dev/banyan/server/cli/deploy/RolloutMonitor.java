@@ -2,9 +2,9 @@ package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus;
-import dev.banyan.server.admin.json.DeploymentReport.Member;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
 import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.json.DeploymentReport.Member;
 import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;

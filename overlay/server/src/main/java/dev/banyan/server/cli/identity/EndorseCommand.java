@@ -17,6 +17,7 @@ import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +29,7 @@ import picocli.CommandLine.Option;
             "Carry deployments and revocations over to a new CA.",
             "Signs the deployments and revocations that a running node knows, so that new nodes accept them without the former CA. The CA's key is not copied. An issuer does this automatically."
         },
-        footer = {"banyan ca endorse --directory ca2"})
+        footer = {"banyan ca endorse --directory ca2 --former ca/ca.pem"})
 public final class EndorseCommand implements Runnable {
     private final Console console;
 
@@ -38,6 +39,13 @@ public final class EndorseCommand implements Runnable {
             defaultValue = "ca",
             description = "The directory of the new CA (default: ${DEFAULT-VALUE}).")
     private Path directory = Path.of("");
+
+    @Option(
+            names = "--former",
+            paramLabel = "FILE",
+            required = true,
+            description = "The certificate of the former CA. Only records that are valid under it are signed.")
+    private Path former = Path.of("");
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
@@ -59,13 +67,26 @@ public final class EndorseCommand implements Runnable {
                         + "; add it to banyan.security.trusted on all nodes first");
             }
             RecordFiles records = RecordFiles.in(node.stateDirectory());
-            List<DurableRecord> signed = Endorsements.missing(records.load(), authority);
+            List<DurableRecord> stored = records.load();
+            List<DurableRecord> valid = Endorsements.verified(
+                    stored,
+                    Stream.concat(PemFile.readCertificates(former).stream(), Stream.of(authority.certificate()))
+                            .toList());
+            List<DurableRecord> signed = Endorsements.missing(valid, authority);
             for (DurableRecord record : signed) {
                 records.write(record);
             }
             client.reload();
             console.print(
                     "signed " + Format.count(signed.size(), "record", "records") + " with the CA in " + directory);
+            List<DurableRecord> left = Endorsements.missing(records.load(), authority);
+            if (!left.isEmpty()) {
+                throw new CommandFailedException(
+                        "some records are not valid under " + former + ", and were not carried over: "
+                                + Format.names(left.stream()
+                                        .map(record -> record.id().key())
+                                        .toList()) + "; check that it is the former CA's certificate");
+            }
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }

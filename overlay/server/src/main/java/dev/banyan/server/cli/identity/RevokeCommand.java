@@ -233,7 +233,8 @@ public final class RevokeCommand implements Runnable {
                             + ", which is still valid for other names; if the machine may have a copy, run 'banyan token delete "
                             + token.get().id() + node.typed() + "'");
         }
-        submit(client, record);
+        // The node may be renewing its certificate right now.
+        submit(client, caDirectory == null ? extended(record) : record);
     }
 
     private DurableRecord sign(

@@ -267,11 +267,11 @@ class DeployCommandTest {
     @Test
     void dataThatIsWrittenWhileAPathIsNotSharedIsCarriedOver() throws IOException {
         Path original = cluster.build("blog", "1", "web/index", "index", "web/data/sample", "sample");
-cluster.deploy(original).succeeds();
+        cluster.deploy(original).succeeds();
         Path database = Files.writeString(cluster.received("web-1", "blog/web/data/db"), "monday");
         Files.setLastModifiedTime(database, FileTime.from(Instant.now().minusSeconds(60)));
         cluster.deploy(cluster.build("blog", "2"), "--shared", "web/data").succeeds();
-cluster.deploy(original, "--unshare", "web/data").succeeds();
+        cluster.deploy(original, "--unshare", "web/data").succeeds();
         Files.writeString(database, "tuesday");
         Files.writeString(database.resolveSibling("upload"), "upload");
         Files.delete(cluster.received("web-1", "blog.shared/web/data/sample"));
@@ -376,7 +376,8 @@ cluster.deploy(original, "--unshare", "web/data").succeeds();
         cluster.deploy(cluster.build("zoned", "1"), "--where", "role=web,zone!=a")
                 .succeeds();
 
-        cluster.deploy(cluster.build("zoned", "wide", "hook", "exit 1"), "--canary", "1").fails("but incomplete on web-1");
+        cluster.deploy(cluster.build("zoned", "wide", "hook", "exit 1"), "--canary", "1")
+                .fails("but incomplete on web-1");
 
         assertThat(cluster.hookRuns("web-1", "zoned"))
                 .as("the canary, which only the wider selector matches")
@@ -384,8 +385,10 @@ cluster.deploy(original, "--unshare", "web/data").succeeds();
         Run narrow = cluster.deploy(cluster.build("zoned", "narrow", "hook", "exit 1"), "--where", "zone=a");
         narrow.fails("no longer selected, and keeping the version that is running there: web-2, web-3, web-4");
         assertThat(cluster.status("zoned").at("/generation/selector").asText()).isEqualTo("role=web,zone!=a");
-        WEB.subList(1, 4).forEach(member -> assertThat(cluster.received(member, "zoned/version")).hasContent("1"));
-assertThat(cluster.hookRuns("web-1", "zoned")).doesNotContain("1");
+        WEB.subList(1, 4)
+                .forEach(member ->
+                        assertThat(cluster.received(member, "zoned/version")).hasContent("1"));
+        assertThat(cluster.hookRuns("web-1", "zoned")).doesNotContain("1");
 
         cluster.deploy(cluster.build("small", "1"), "--where", "zone=a").succeeds();
         cluster.deploy(cluster.build("small", "2", "hook", "exit 1"), "--canary", "1")

@@ -1,41 +1,48 @@
 package dev.banyan.server.cli.deploy;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
 import java.nio.file.Files;
-import org.junit.jupiter.params.provider.CsvSource;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class ProjectFileTest {
-@TempDir
-Path root;
+    @TempDir
+    Path root;
 
-@Test
-void parentDirectoriesAreSearchedOnlyWithinARepository() throws IOException {
-Path file = Files.createFile(root.resolve(ProjectFile.NAME));
-Path below = Files.createDirectories(root.resolve("src/web"));
-Files.createFile(root.resolve("src/.git"));
-assertThat(ProjectFile.search(below)).isEmpty();
+    @Test
+    void parentDirectoriesAreSearchedOnlyWithinARepository() throws IOException {
+        Path file = Files.createFile(root.resolve(ProjectFile.NAME));
+        Path below = Files.createDirectories(root.resolve("src/web"));
+        Files.createFile(root.resolve("src/.git"));
+        assertThat(ProjectFile.search(below)).isEmpty();
 
-Files.move(root.resolve("src/.git"), root.resolve(".git"));
-assertThat(ProjectFile.search(below)).contains(file);
-}
+        Files.move(root.resolve("src/.git"), root.resolve(".git"));
+        assertThat(ProjectFile.search(below)).contains(file);
+    }
 
-@Test
-void aByteOrderMarkAndWindowsLineEndingsAreAccepted() throws IOException {
-Path file = Files.writeString(root.resolve(ProjectFile.NAME), "\uFEFFname = shop\r\npath = dist\r\nby-site = on\r\n");
+    @Test
+    void aByteOrderMarkAndWindowsLineEndingsAreAccepted() throws IOException {
+        Path file = Files.writeString(
+                root.resolve(ProjectFile.NAME), "\uFEFFname = shop\r\npath = dist\r\nby-site = on\r\n");
 
-assertThat(ProjectFile.read(file).path()).contains(root.resolve("dist"));
-}
+        assertThat(ProjectFile.read(file).path()).contains(root.resolve("dist"));
+    }
 
-@ParameterizedTest
-@CsvSource({"environments.live.cannary = 1, unknown option", "interval = soon, soon", "environments = [live], environments"})
-void aMistakeIsReportedWithItsLine(String line, String message) throws IOException {
-Path file = Files.writeString(root.resolve(ProjectFile.NAME), "name = shop\n" + line);
+    @ParameterizedTest
+    @CsvSource({
+        "environments.live.cannary = 1, unknown option",
+        "interval = soon, soon",
+        "environments = [live], environments"
+    })
+    void aMistakeIsReportedWithItsLine(String line, String message) throws IOException {
+        Path file = Files.writeString(root.resolve(ProjectFile.NAME), "name = shop\n" + line);
 
-assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContainingAll(ProjectFile.NAME + ": 2", message);
-}
+        assertThatThrownBy(() -> ProjectFile.read(file)).hasMessageContainingAll(ProjectFile.NAME + ": 2", message);
+    }
 }

@@ -286,9 +286,13 @@ class MachineLifecycleTest {
         RecordFiles received = RecordFiles.in(root.resolve("new/state"));
         assertThat(received.load()).isEmpty();
 
-        cluster.at("issuer", "ca", "endorse", "--directory", root.resolve("ca").toString())
+        String former = root.resolve("ca/ca.pem").toString();
+        cluster.at("issuer", "ca", "endorse", "--directory", root.resolve("ca").toString(), "--former", former)
                 .fails("does not trust");
-        cluster.at("issuer", "ca", "endorse", "--directory", next).succeeds();
+        cluster.at("issuer", "ca", "endorse", "--directory", next, "--former", next + "/ca.pem")
+                .fails("were not carried over");
+        cluster.at("issuer", "ca", "endorse", "--directory", next, "--former", former)
+                .succeeds();
 
         await().until(() -> received.load().contains(record));
     }
