@@ -136,7 +136,9 @@ final class OperatorCommands {
                                     offline,
                                     survey.in(Report.State.REFUSED),
                                     notes(request, build),
-                                    commands.selectorChange(request.selector()).orElse("")));
+                                    commands.selection(request.selector())
+                                            .change()
+                                            .orElse("")));
                 }));
     }
 
@@ -154,13 +156,13 @@ final class OperatorCommands {
     private void requireNoOverlap(Commands commands, DeploymentKey key, String selector) {
         SortedMap<String, Ledger> others = context.trusted(key.name());
         others.remove(key.environment());
-        commands.requireNoOverlap(selector, others);
+        commands.selection(selector).requireNoOverlap(others);
     }
 
     private List<String> notes(Request request, Build build) {
         Commands commands = commands(request.key(), request.survey());
         List<String> notes = new ArrayList<>(build.notes());
-        commands.selectorChange(request.selector()).ifPresent(notes::add);
+        commands.selection(request.selector()).change().ifPresent(notes::add);
         List<String> named = build.content().shared();
         List<String> inherited = Sharing.minus(
                 commands.sharing(named, request.options().unshared()).shared(), named);
@@ -348,33 +350,30 @@ final class OperatorCommands {
         Commands.Stamp stamp = stamp("");
         Rollback.Request request = new Rollback.Request(
                 options.version(), options.selector().map(Selector::toString), options.immediate());
-        return request.scope()
-                .map(scope -> survey(key, scope))
-                .orElseGet(() -> surveyHead(key))
-                .thenCompose(survey -> {
-                    requireFormat2(request.immediate(), "--now", survey);
-                    requireFormat2(request.scope().isPresent(), "--where in a rollback", survey);
-                    Commands commands = commands(key, survey);
-                    commands.requireAuthorised();
-                    Generation planned = commands.rollback(stamp, request);
-                    Generation head = commands.ledger().head().orElseThrow();
-                    Content target = planned.intent().desired();
-                    boolean isPinned = planned.id().equals(head.id())
-                            || head.intent().stable().filter(target::equals).isPresent();
-                    boolean continues = head.reverts()
-                            && request.version().isEmpty()
-                            && commands.ledger()
-                                    .with(planned)
-                                    .stable()
-                                    .equals(commands.ledger().stable());
-                    List<String> notes = continues
-                            ? List.of(
-                                    "continuing the unfinished rollback; to go further back, choose a version with --version-id")
-                            : List.of();
-                    return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
-                            .thenCompose(held -> execute(key, survey, current -> current.rollback(stamp, request)))
-                            .thenApply(generation -> new Started(generation.id(), notes));
-                });
+        return surveyHead(key, request.scope()).thenCompose(survey -> {
+            requireFormat2(request.immediate(), "--now", survey);
+            requireFormat2(request.scope().isPresent(), "--where in a rollback", survey);
+            Commands commands = commands(key, survey);
+            commands.requireAuthorised();
+            Generation planned = commands.rollback(stamp, request);
+            Generation head = commands.ledger().head().orElseThrow();
+            Content target = planned.intent().desired();
+            boolean isPinned = planned.id().equals(head.id())
+                    || head.intent().stable().filter(target::equals).isPresent();
+            boolean continues = head.reverts()
+                    && request.version().isEmpty()
+                    && commands.ledger()
+                            .with(planned)
+                            .stable()
+                            .equals(commands.ledger().stable());
+            List<String> notes = continues
+                    ? List.of(
+                            "continuing the unfinished rollback; to go further back, choose a version with --version-id")
+                    : List.of();
+            return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
+                    .thenCompose(held -> execute(key, survey, current -> current.rollback(stamp, request)))
+                    .thenApply(generation -> new Started(generation.id(), notes));
+        });
     }
 
     private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {
@@ -382,10 +381,15 @@ final class OperatorCommands {
     }
 
     private CompletableFuture<Survey> surveyHead(DeploymentKey key) {
+        return surveyHead(key, Optional.empty());
+    }
+
+    /** Members that the head reverts respond whatever the selector is, so that an unfinished rollback is noticed. */
+    private CompletableFuture<Survey> surveyHead(DeploymentKey key, Optional<String> selector) {
         return context.displayed(key)
                 .head()
-                .map(head -> surveys.ask(
-                        new DeployMessages.Probe(key, context.self(), head.selector(), false, head.revertedScope())))
+                .map(head -> surveys.ask(new DeployMessages.Probe(
+                        key, context.self(), selector.orElse(head.selector()), false, head.revertedScope())))
                 .orElseThrow(() ->
                         new OverlayException(key + " is not deployed; 'banyan deployments' lists the deployments"));
     }

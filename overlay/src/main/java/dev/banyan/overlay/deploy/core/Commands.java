@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The commands of an operator. Each returns the generation to add to the ledger, or throws {@link CommandRefusedException}.
@@ -100,60 +98,9 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                                 && head.progress().waves().count() > 0));
     }
 
-    /**
-     * Checks that no member would be in two environments.
-     *
-     * @param others the ledgers of the name's other environments
-     */
-    public void requireNoOverlap(String selector, SortedMap<String, Ledger> others) {
-        // Members that labels have brought into two environments only count as refusing.
-        if (ledger.live()
-                .filter(head -> Selectors.same(head.selector(), selector))
-                .isPresent()) {
-            return;
-        }
-        others.forEach((environment, other) -> other.live().ifPresent(head -> {
-            List<String> both = Stream.concat(survey.with(Report.Flag.OVERLAP).stream(), survey.silent().stream())
-                    .filter(member -> survey.matches().test(member, head.selector()))
-                    .toList();
-            if (!both.isEmpty()
-                    || Selectors.implies(selector, head.selector())
-                    || Selectors.implies(head.selector(), selector)) {
-                throw new CommandRefusedException(
-                        "cannot deploy " + name + " to " + Selectors.text(selector)
-                                + ": that overlaps with the environment "
-                                + Environments.text(environment) + " (" + Selectors.text(head.selector()) + ")"
-                                + (both.isEmpty() ? "" : " on " + listed(both))
-                                + "; select other members with --where, or end that environment with 'banyan deployments remove'");
-            }
-        }));
-    }
-
-    /** Describes how a selector differs from the current one; empty if it does not. */
-    public Optional<String> selectorChange(String selector) {
-        return ledger.live()
-                .filter(head -> !Selectors.same(head.selector(), selector))
-                .map(head -> {
-                    List<String> added = Stream.concat(survey.targets().keySet().stream(), survey.silent().stream())
-                            .filter(member -> !survey.matches().test(member, head.selector()))
-                            .toList();
-                    List<String> dropped = survey.in(Report.State.OTHER).stream()
-                            .filter(member -> head.selector().isEmpty()
-                                    ? head.progress().targets().missed().containsKey(member)
-                                    : survey.matches().test(member, head.selector()))
-                            .toList();
-                    return "the selector of " + name + " changes from " + Selectors.text(head.selector()) + " to "
-                            + Selectors.text(selector)
-                            + (added.isEmpty() ? "" : "; newly selected: " + listed(added))
-                            + (dropped.isEmpty()
-                                    ? ""
-                                    : "; no longer selected, and keeping the version that is running there: "
-                                            + listed(dropped))
-                            + (Selectors.contradict(head.selector(), selector)
-                                    ? "; new members with " + head.selector()
-                                            + " will get nothing, so use --environment to deploy to both"
-                                    : "");
-                });
+    /** The checks of the selector that a deployment names. */
+    public Selection selection(String selector) {
+        return new Selection(name, ledger, survey, selector);
     }
 
     /** The shared paths after a deployment that names these. */
@@ -216,15 +163,15 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 && head.lastStable().isEmpty()
                 && request.version().isEmpty()
                 && request.scope().isEmpty()) {
-            return head.with(progress.takenOver(
-                    self, Progress.Phase.ABORTED, progress.waves().closed(), progress.targets()));
+            Waves waves = request.immediate() ? progress.waves().unlimited() : progress.waves();
+            return head.with(progress.takenOver(self, Progress.Phase.ABORTED, waves.closed(), progress.targets()));
         }
         Rollback.Plan plan = new Rollback(name, ledger, head, survey.relativeTo(head), request).plan();
         Intent undone = head.intent();
         if (plan.continues()
                 && undone.kind() == Intent.Kind.ROLLBACK
-                && (undone.isImmediate() || !request.immediate())
-                && survey.in(Report.State.FAILED).isEmpty()) {
+                && (head.isImmediate() || !request.immediate())
+                && survey.with(Report.Flag.STRANDED).containsAll(survey.in(Report.State.FAILED))) {
             return head;
         }
         Intent intent = intent(stamp, Intent.Kind.ROLLBACK, plan.target(), plan.earlier(), undone.strategy())
@@ -234,7 +181,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                                 plan.stable(),
                                 plan.target().fingerprint(),
                                 plan.scope(),
-                                request.immediate(),
+                                request.immediate() || (plan.continues() && head.isImmediate()),
                                 restoredSharing(plan.target())));
         return start(intent, Progress.Phase.COMPLETE, progress.waves().limit());
     }
@@ -432,7 +379,7 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 .updated(survey);
     }
 
-    private static String listed(List<String> members) {
+    static String listed(List<String> members) {
         return NameList.abbreviated(members, NAMES_MAX);
     }
 }

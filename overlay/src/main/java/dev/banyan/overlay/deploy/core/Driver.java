@@ -52,8 +52,11 @@ public final class Driver {
     /** The members that have passed their health gate. */
     private final Set<String> switched = new TreeSet<>();
 
-    /** The members whose health has been undecided since the next step became due; null while none is due. */
-    private @Nullable Set<String> awaited;
+    /** The members whose health has been undecided since the next step became due. Void after a survey at which it was not due. */
+    private Set<String> awaited = Set.of();
+
+    private long awaitedStep;
+    private long steps;
 
     private @Nullable Silence migratorSilence;
     private OptionalLong bakeStartNanos = OptionalLong.empty();
@@ -62,6 +65,7 @@ public final class Driver {
 
     /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a watched phase. */
     public Optional<Progress> step(long nowNanos, Generation head, Survey raw) {
+        steps++;
         Survey survey = raw.relativeTo(head);
         Progress progress = head.progress();
         Strategy.Gate gate = head.intent().strategy().gate();
@@ -174,8 +178,8 @@ public final class Driver {
     }
 
     /**
-     * Whether each member whose health was undecided when the next step became due has recovered or failed. Later doubts do not count, because a large fleet
-     * always has some.
+     * Whether each member whose health was undecided when the next step became due has recovered or failed. A later failed check or single missed survey
+     * does not count, because a large fleet always has some.
      */
     private boolean isHealthDecided(Survey survey) {
         Set<String> undecided = new TreeSet<>(switched);
@@ -186,11 +190,17 @@ public final class Driver {
                 undecided.remove(member);
             }
         });
-        if (awaited != null) {
-            undecided.retainAll(awaited);
+        if (!awaited.isEmpty() && awaitedStep == steps - 1) {
+            undecided.removeIf(member -> !awaited.contains(member) && !staysSilent(member));
         }
-        awaited = undecided.isEmpty() ? null : undecided;
+        awaited = undecided;
+        awaitedStep = steps;
         return undecided.isEmpty();
+    }
+
+    private boolean staysSilent(String member) {
+        Silence silence = silences.get(member);
+        return silence != null && silence.surveys() > 1;
     }
 
     private void open(int number, List<String> members) {

@@ -267,7 +267,7 @@ public final class Follower {
                 && removal.kind() == Intent.Kind.PURGE
                 && environments.matches().test(removal.selector())
                 && environments.selecting().isEmpty();
-        long wakeNanos = switcher.windDown(nowNanos, deletes);
+        long wakeNanos = switcher.windDown(nowNanos, ledger().head(), deletes);
         // A member that has been removed without its files still has to delete them on request.
         if (removal != null && isIdle() && (switcher.installed().isPresent() || lineage.precedes(removal))) {
             lineage = lineage.at(removal.id(), ledger(), heads);

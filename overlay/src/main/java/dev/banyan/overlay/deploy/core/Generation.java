@@ -48,6 +48,11 @@ public record Generation(Intent intent, Progress progress) {
         return intent.kind() == Intent.Kind.ROLLBACK || phase() == Progress.Phase.ABORTED;
     }
 
+    /** Whether members switch without batches and drains. A later repair is no emergency. */
+    boolean isImmediate() {
+        return intent.isImmediate() && !progress.repairs();
+    }
+
     /** The selector of the members that an abort or a rollback applies to; empty for any other generation. */
     public Optional<String> revertedScope() {
         return Optional.of(intent.scope()).filter(scope -> reverts());

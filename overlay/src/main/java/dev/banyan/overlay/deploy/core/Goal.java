@@ -31,7 +31,10 @@ record Goal(
             return Optional.empty();
         }
         Optional<Content> stable = ledger.stable().of(matches);
-        Optional<Content> fallback = stable.or(() -> installed.flatMap(Installed::sent));
+        // Only the ledger that has replaced an earlier version may restore it.
+        Optional<Content> fallback = stable.or(() -> installed
+                .filter(last -> ledger.find(last.generation()).isPresent())
+                .flatMap(Installed::sent));
         boolean isSelected = matches.test(head.selector());
         boolean isUndoing = installed
                 .filter(last -> isUndoing(ledger, last, fallback, matches))
@@ -51,9 +54,17 @@ record Goal(
                         .filter(last -> last.is(desired.get(), Installed.Outcome.HEALTHY)
                                 || (!isUndoing && stays(ledger, head, last)))
                         .map(Installed::content)
-                        .or(() -> fallback.filter(
-                                any -> isUndoing || stable.isEmpty() || matches.test(head.lastStableSelector())));
+                        .or(() -> fallback.filter(any -> isUndoing
+                                || (stable.isEmpty()
+                                        ? hasFailed(installed)
+                                        : matches.test(head.lastStableSelector()))));
         return Optional.of(new Goal(head, stable, desired, run, admitted, true, isUndoing && !admitted, head.token()));
+    }
+
+    private static boolean hasFailed(Optional<Installed> installed) {
+        return installed
+                .filter(last -> last.outcome() == Installed.Outcome.FAILED)
+                .isPresent();
     }
 
     /** Whether the goal takes the member away from a version that this ledger has given it and has withdrawn since. */

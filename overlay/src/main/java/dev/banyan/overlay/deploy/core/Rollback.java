@@ -50,7 +50,12 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
             throw new CommandRefusedException(name + " is being rolled out to " + Selectors.text(head.selector())
                     + "; roll that back first, without --where");
         }
-        boolean continues = head.reverts() && isAboutHead && isUnfinished();
+        // The recorded scope can be narrower than the one that the operator has typed.
+        boolean isRepeated = isAboutHead
+                || request.scope()
+                        .filter(scope -> Selectors.nest(scope, head.intent().scope()))
+                        .isPresent();
+        boolean continues = head.reverts() && isRepeated && isUnfinished();
         String scope = request.scope().orElse(continues ? head.intent().scope() : head.selector());
         if (request.version().isPresent()) {
             return toVersion(stable, scope, request.version().get());
@@ -75,6 +80,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         }
         Assignment undone = stable.first(one -> survey.concerns(one, scope)).orElseThrow(() -> noEarlierVersion(scope));
         String members = Selectors.both(undone.selector(), scope);
+        requireRecordable(stable, members);
         StableVersions next = stable.without(undone, members);
         return new Plan(
                 next, members, main(next, members, one -> true).orElseThrow(() -> noEarlierVersion(members)), false);
@@ -87,8 +93,23 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         return reports.isEmpty()
                 || !head.intent().strategy().gate().isReachable(reports.size(), known)
                 || reports.stream()
+                        // A member that knows the head and does not follow it is only within the scope of the survey.
+                        .filter(report -> report.state() != Report.State.BEHIND
+                                || !report.token().equals(head.token()))
                         .anyMatch(report -> report.is(Report.Flag.STRANDED)
                                 || !(report.state().hasPassed() || report.state() == Report.State.UNCHANGED));
+    }
+
+    /** Beyond the limit of exceptions, a version would be withdrawn from all its members. */
+    private void requireRecordable(StableVersions stable, String scope) {
+        stable.first(one -> request.scope().isPresent() && survey.concerns(one, scope))
+                .filter(one ->
+                        one.except().size() == Assignment.EXCEPTIONS_MAX && !Selectors.implies(one.selector(), scope))
+                .ifPresent(full -> {
+                    throw new CommandRefusedException("this version of " + name + " has been rolled back with "
+                            + Assignment.EXCEPTIONS_MAX + " different selectors, which is the limit; roll back "
+                            + Selectors.text(full.selector()) + ", or deploy the earlier version with --where");
+                });
     }
 
     private Optional<Assignment> main(StableVersions stable, String scope, Predicate<Assignment> eligible) {
@@ -104,6 +125,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
     private Plan toVersion(StableVersions stable, String scope, String digits) {
         List<Assignment> deployed = find(name, ledger, digits);
         Content content = deployed.get(0).content();
+        requireRecordable(stable, scope);
         StableVersions next = stable;
         Set<String> selectors = new TreeSet<>();
         for (Assignment one : deployed) {

@@ -12,23 +12,38 @@ public final class Selectors {
         return selector.isEmpty() ? List.of() : List.of(selector.split(",", -1));
     }
 
-    /** Whether the first selector has all conditions of the second, so that it matches no other members. */
+    /** Whether every condition of the second selector follows from one of the first, so that the first matches no other members. */
     public static boolean implies(String narrow, String wide) {
-        return conditions(narrow).containsAll(conditions(wide));
+        return conditions(wide).stream()
+                .allMatch(needed -> conditions(narrow).stream().anyMatch(given -> entails(given, needed)));
     }
 
-    /** Whether they have the same conditions, in any order. */
+    private static boolean entails(String given, String needed) {
+        int operator = needed.indexOf("!=");
+        return given.equals(needed)
+                || (operator >= 0
+                        && given.startsWith(needed.substring(0, operator) + "=")
+                        && !given.equals(negated(needed)));
+    }
+
+    private static String negated(String condition) {
+        return condition.contains("!=") ? condition.replace("!=", "=") : condition.replace("=", "!=");
+    }
+
+    /** Whether either selector implies the other. */
+    static boolean nest(String one, String other) {
+        return implies(one, other) || implies(other, one);
+    }
+
+    /** Whether they match the same members. */
     public static boolean same(String one, String other) {
         return implies(one, other) && implies(other, one);
     }
 
-    /** Whether they require different values of one label. */
+    /** Whether no member can match both. */
     static boolean contradict(String one, String other) {
-        List<String> labels = conditions(both(one, other)).stream()
-                .filter(condition -> !condition.contains("!="))
-                .map(condition -> condition.split("=", 2)[0])
-                .toList();
-        return labels.stream().distinct().count() < labels.size();
+        String all = both(one, other);
+        return conditions(all).stream().anyMatch(condition -> implies(all, negated(condition)));
     }
 
     /** The selector of the members that match both. */

@@ -185,7 +185,9 @@ final class Switcher {
         long wakeNanos = activation == null ? advance(nowNanos, to) : TreeProtocol.NEVER;
         Intent intent = to.head().intent();
         if (activation != null) {
-            wakeNanos = activation.poll(nowNanos, isWithdrawn(activation, to), intent.isImmediate());
+            // A hook delays nothing on a member that has no version to return to.
+            boolean isUrgent = to.head().isImmediate() && to.run().isPresent();
+            wakeNanos = activation.poll(nowNanos, isWithdrawn(activation, to), isUrgent);
         } else if (hasOutcome(Installed.Outcome.HEALTHY)) {
             wakeNanos = Math.min(
                     wakeNanos, health.poll(nowNanos, installed.orElseThrow(), intent, to.isRollout() || !hasRun(to)));
@@ -197,16 +199,24 @@ final class Switcher {
         return to.run().isEmpty() || to.run().equals(installed.map(Installed::content));
     }
 
-    /** Without a goal, completes the activation in progress, so that the member does not stay drained. */
-    long windDown(long nowNanos, boolean isDeleted) {
+    /**
+     * Without a goal, completes the last activation, also after a restart, so that the member does not stay drained.
+     *
+     * @param head of the ledger that the member has last followed
+     */
+    long windDown(long nowNanos, Optional<Generation> head, boolean isDeleted) {
         permit.release();
+        if (activation != null) {
+            proceed(nowNanos, activation, Optional.empty(), isDeleted);
+        }
         if (activation == null) {
             health.reset();
-            return TreeProtocol.NEVER;
-        }
-        proceed(nowNanos, activation, Optional.empty(), isDeleted);
-        if (activation == null && !isDeleted && hasOutcome(Installed.Outcome.PENDING)) {
-            begin(installed.orElseThrow(), Objects.requireNonNull(goal)).switchOver(nowNanos);
+            Optional.ofNullable(goal)
+                    .map(Goal::head)
+                    .or(() -> installed.map(Installed::generation).flatMap(wiring.history()))
+                    .or(() -> head)
+                    .filter(any -> !isDeleted && hasOutcome(Installed.Outcome.PENDING))
+                    .ifPresent(known -> begin(installed.orElseThrow(), known).switchOver(nowNanos));
         }
         return activation == null ? TreeProtocol.NEVER : activation.poll(nowNanos, isDeleted, false);
     }
@@ -244,9 +254,9 @@ final class Switcher {
         Installed last = refused.filter(known -> known.content().equals(run))
                 .or(() -> installed.filter(known -> known.content().equals(run)))
                 .orElse(null);
-        if (hasOutcome(Installed.Outcome.PENDING) && (run == null || last != null)) {
+        if (hasOutcome(Installed.Outcome.PENDING) && (run == null || last != null || isDrainedInVain(to, run))) {
             // After a restart, or a drain that no switch has followed.
-            begin(installed.orElseThrow(), to).switchOver(nowNanos);
+            begin(installed.orElseThrow(), to.head()).switchOver(nowNanos);
             return TreeProtocol.NEVER;
         }
         boolean mayRetry =
@@ -276,6 +286,13 @@ final class Switcher {
         return mayRetry && !isRetry ? retryNanos : TreeProtocol.NEVER;
     }
 
+    /** Whether the member has been drained, and cannot switch now. */
+    private boolean isDrainedInVain(Goal to, Content run) {
+        return installed.orElseThrow().run().isEmpty()
+                && staging.inspection(run).isPresent()
+                && !staging.has(to, run, installed);
+    }
+
     /** Whether the right version has to be activated again, because it failed, was replaced or is unhealthy. Only a command causes that. */
     private boolean isOutdated(Goal to, Installed last) {
         boolean restarts = (to.admitted() || to.head().progress().repairs()) && isDown() && !health.isSuspect();
@@ -291,7 +308,7 @@ final class Switcher {
     private boolean mayStart(long nowNanos, Goal to, boolean isRetry) {
         Generation head = to.head();
         int limit = head.progress().waves().limit();
-        if (to.admitted() || limit == 0 || isDown() || head.intent().isImmediate()) {
+        if (to.admitted() || limit == 0 || isDown() || head.isImmediate()) {
             if (!isRetry) {
                 permit.release();
             }
@@ -342,15 +359,15 @@ final class Switcher {
                 to.reverts() && installed.isPresent());
         boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH)
                 && !adopts
-                && !(next.rollback() && (isDown() || to.head().intent().isImmediate()));
+                && !(next.rollback() && (isDown() || to.head().isImmediate()));
         refused = Optional.empty();
         if (drains) {
             before.filter(last -> last.outcome() == Installed.Outcome.HEALTHY)
                     .ifPresent(last -> save(last.drained(next.sent())));
-            begin(next, to).drain(nowNanos);
+            begin(next, to.head()).drain(nowNanos);
         } else {
             save(next);
-            begin(next, to).switchOver(nowNanos);
+            begin(next, to.head()).switchOver(nowNanos);
         }
     }
 
@@ -362,8 +379,8 @@ final class Switcher {
                 : last.sent();
     }
 
-    private Activation begin(Installed next, Goal to) {
-        activation = new Activation(next, to.head().intent(), wiring.programs(), health, wiring.actions());
+    private Activation begin(Installed next, Generation head) {
+        activation = new Activation(next, head.intent(), wiring.programs(), health, wiring.actions());
         return activation;
     }
 }

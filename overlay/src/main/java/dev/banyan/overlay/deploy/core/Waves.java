@@ -37,6 +37,10 @@ public record Waves(int count, List<Integer> sizes, Tickets open, boolean forEve
         return new Waves(count, sizes, Tickets.NONE, false, promoted, limit);
     }
 
+    Waves unlimited() {
+        return new Waves(count, sizes, open, forEveryone, promoted, 0);
+    }
+
     Waves promote() {
         return new Waves(count, sizes, open, forEveryone, true, limit);
     }

@@ -1,0 +1,67 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.stream.Stream;
+
+/**
+ * Compares the selector of a new deployment with the current one, and with those of the other environments.
+ *
+ * @param survey taken with that selector
+ */
+public record Selection(String name, Ledger ledger, Survey survey, String selector) {
+    /**
+     * Checks that no member would be in two environments.
+     *
+     * @param others the ledgers of the name's other environments
+     */
+    public void requireNoOverlap(SortedMap<String, Ledger> others) {
+        // Members that labels have brought into two environments only count as refusing.
+        if (ledger.live()
+                .filter(head -> Selectors.same(head.selector(), selector))
+                .isPresent()) {
+            return;
+        }
+        others.forEach((environment, other) -> other.live().ifPresent(head -> {
+            List<String> both = Stream.concat(survey.with(Report.Flag.OVERLAP).stream(), survey.silent().stream())
+                    .filter(member -> survey.matches().test(member, head.selector()))
+                    .toList();
+            if (!both.isEmpty() || Selectors.nest(selector, head.selector())) {
+                throw new CommandRefusedException(
+                        "cannot deploy " + name + " to " + Selectors.text(selector)
+                                + ": that overlaps with the environment "
+                                + Environments.text(environment) + " (" + Selectors.text(head.selector()) + ")"
+                                + (both.isEmpty() ? "" : " on " + Commands.listed(both))
+                                + "; select other members with --where, or end that environment with 'banyan deployments remove'");
+            }
+        }));
+    }
+
+    /** Describes how the selector differs from the current one; empty if it does not. */
+    public Optional<String> change() {
+        return ledger.live()
+                .filter(head -> !Selectors.same(head.selector(), selector))
+                .map(head -> {
+                    List<String> added = Stream.concat(survey.targets().keySet().stream(), survey.silent().stream())
+                            .filter(member -> !survey.matches().test(member, head.selector()))
+                            .toList();
+                    List<String> dropped = survey.in(Report.State.OTHER).stream()
+                            .filter(member -> head.selector().isEmpty()
+                                    ? head.progress().targets().missed().containsKey(member)
+                                    : survey.matches().test(member, head.selector()))
+                            .toList();
+                    return "the selector of " + name + " changes from " + Selectors.text(head.selector()) + " to "
+                            + Selectors.text(selector)
+                            + (added.isEmpty() ? "" : "; newly selected: " + Commands.listed(added))
+                            + (dropped.isEmpty()
+                                    ? ""
+                                    : "; no longer selected, and keeping the version that is running there: "
+                                            + Commands.listed(dropped))
+                            + (Selectors.contradict(head.selector(), selector)
+                                    ? "; new members with " + head.selector()
+                                            + " will get nothing, so use --environment to deploy to both"
+                                    : "");
+                });
+    }
+}
