@@ -28,12 +28,25 @@ final class DeploymentSimulation {
     /** A command, with what its author knew. */
     private record Issued(Generation generation, Ledger known, long nanos, boolean cutOff) {}
 
+    /** Learns of events as they happen. */
+    interface Observer {
+        default void written(String environment, Generation generation) {}
+
+        default void switching(Machine member, String version) {}
+
+        default void migrating(String generation) {}
+
+        default void migrated(String generation) {}
+    }
+
     private static final int DEPLOYERS = 3;
 
     final Random random;
     final boolean hasHealthChecks;
+    final Set<Follower.Program> programs;
     final List<SimulatedMember> members = new ArrayList<>();
     long nowNanos;
+    Observer observer = new Observer() {};
 
     private final PriorityQueue<Event> events =
             new PriorityQueue<>(Comparator.comparingLong(Event::nanos).thenComparingLong(Event::number));
@@ -50,7 +63,17 @@ final class DeploymentSimulation {
     DeploymentSimulation(long seed, int size) {
         random = new Random(seed);
         hasHealthChecks = random.nextInt(4) == 0;
+        programs = hasHealthChecks
+                ? Set.of(Follower.Program.HOOK, Follower.Program.HEALTH_CHECK)
+                : Set.of(Follower.Program.HOOK);
         IntStream.range(0, size).forEach(index -> join());
+    }
+
+    /** A group that has no members yet. */
+    DeploymentSimulation(Random random, Set<Follower.Program> programs) {
+        this.random = random;
+        this.programs = programs;
+        hasHealthChecks = programs.contains(Follower.Program.HEALTH_CHECK);
     }
 
     SimulatedMember join() {
@@ -107,11 +130,15 @@ final class DeploymentSimulation {
     }
 
     private void pull(SimulatedMember member) {
-        if (!member.up) {
-            return;
+        if (member.up) {
+            pull(member, reachedBy(member));
         }
+    }
+
+    /** Copies the newer records of other members. */
+    void pull(SimulatedMember member, List<SimulatedMember> sources) {
         boolean changed = false;
-        for (SimulatedMember other : reachedBy(member)) {
+        for (SimulatedMember other : sources) {
             for (Map.Entry<String, Ledger> record : other.records.entrySet()) {
                 Ledger own = member.records.get(record.getKey());
                 if (own == null || order.get(own) < order.get(record.getValue())) {
@@ -120,21 +147,31 @@ final class DeploymentSimulation {
                 }
             }
         }
-        if (changed) {
+        if (changed && member.up) {
             member.merge();
         }
     }
 
-    Survey survey(SimulatedMember node) {
+    /** A survey about the current generation. */
+    Survey survey(SimulatedMember node, String environment) {
+        Optional<Generation> head = node.ledger(environment).head();
+        return survey(
+                node, environment, head.map(Generation::selector).orElse(""), head.flatMap(Generation::revertedScope));
+    }
+
+    Survey survey(SimulatedMember node, String environment, String selector, Optional<String> scope) {
         SortedMap<String, Report> reports = new TreeMap<>();
         Map<String, String> sites = new TreeMap<>();
         for (SimulatedMember member : reachedBy(node)) {
-            reports.put(
-                    member.name,
-                    member.matches ? member.follower.report(member.now()) : Report.of(Report.State.OTHER, ""));
+            reports.put(member.name, member.respond(environment, selector, scope));
             sites.put(member.name, member.site);
         }
-        return new Survey(reports, List.of(), sites, (member, selector) -> true);
+        List<String> silent = members.stream()
+                .filter(member ->
+                        !reports.containsKey(member.name) && !member.labels.isEmpty() && member.isSelectedBy(selector))
+                .map(member -> member.name)
+                .toList();
+        return new Survey(reports, silent, sites, (name, other) -> Machine.selects(other, member(name).labels));
     }
 
     void supply(SimulatedMember requester, Content content) {
@@ -190,24 +227,32 @@ final class DeploymentSimulation {
 
     /** Runs a command, and returns whether it was accepted. */
     boolean command(SimulatedMember node, BiFunction<Commands, Commands.Stamp, Generation> command) {
-        Survey survey = survey(node);
+        return command(node, "", survey(node, ""), command);
+    }
+
+    boolean command(
+            SimulatedMember node,
+            String environment,
+            Survey survey,
+            BiFunction<Commands, Commands.Stamp, Generation> command) {
+        Ledger known = node.ledger(environment);
         Generation generation;
         try {
             generation = command.apply(
-                    new Commands("app", node.name, node.ledger, survey),
+                    new Commands("app", node.name, known, survey),
                     new Commands.Stamp(Long.toHexString(random.nextLong()), random.nextLong(), ""));
         } catch (CommandRefusedException e) {
             return false;
         }
-        if (node.ledger.head().filter(generation::equals).isPresent()) {
+        if (known.head().filter(generation::equals).isPresent()) {
             return true;
         }
         boolean cutOff =
                 2 * survey.targets().size() < generation.progress().targets().known();
-        if (issued.putIfAbsent(generation.id(), new Issued(generation, node.ledger, nowNanos, cutOff)) != null) {
+        if (issued.putIfAbsent(generation.id(), new Issued(generation, known, nowNanos, cutOff)) != null) {
             resumed.add(generation.id());
         }
-        node.command(generation);
+        node.command(environment, generation);
         return true;
     }
 
@@ -294,7 +339,7 @@ final class DeploymentSimulation {
                 break;
             }
             if (head.phase() == Progress.Phase.FAILED
-                    || survey(operator).targets().isEmpty()) {
+                    || survey(operator, "").targets().isEmpty()) {
                 if (!command(operator, (commands, stamp) -> commands.rollback(stamp, Rollback.Request.PREVIOUS))) {
                     command(operator, (commands, stamp) -> commands.remove(stamp, false));
                 }
@@ -307,14 +352,15 @@ final class DeploymentSimulation {
 
     // ---- the guarantees
 
-    void written(SimulatedMember author, Generation generation) {
-        order.put(author.records.get(author.name), numbers++);
+    void written(SimulatedMember author, String environment, Generation generation) {
+        order.put(author.records.get(author.name + environment), numbers++);
+        observer.written(environment, generation);
         Generation before = latest.put(generation.id(), generation);
         if (generation.intent().kind() == Intent.Kind.DEPLOY
                 && generation.phase() == Progress.Phase.COMPLETE
                 && generation.progress().turn().step() > 0) {
             String version = generation.intent().desired().version();
-            assertThat(version).as("a stable version").startsWith("good").isIn(tested);
+            assertThat(version).as("a stable version").matches("(good|late).*").isIn(tested);
             assertThat(2
                             * (int) generation.progress().targets().missed().values().stream()
                                     .filter(missed -> missed == 0)

@@ -64,6 +64,12 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    @Tag("long")
+    void membersRunWhatTheModelAllowsWhateverTheOperatorTypes() {
+        Cases.forEach(SEEDS, seed -> new RandomOperator(seed).run());
+    }
+
+    @Test
     void aBadVersionReachesOnlyTheCanary() {
         for (int seed : Cases.seeds(80)) {
             DeploymentSimulation world = deployed(seed, 12);

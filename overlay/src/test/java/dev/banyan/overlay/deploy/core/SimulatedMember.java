@@ -9,25 +9,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /** A node of {@link DeploymentSimulation}: the shipped cores on a disk that survives crashes. */
-final class SimulatedMember implements Follower.Actions {
-    final String name;
+final class SimulatedMember extends Machine implements Follower.Actions {
+    private static final Duration HOOK_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration LATE_CRASH = Duration.ofSeconds(20);
+
     final String site;
 
-    // On disk.
+    // On disk. The key of a record is the name of its author, followed by the environment.
     final Map<String, Ledger> records = new TreeMap<>();
     final Set<String> versions = new TreeSet<>();
     final Set<String> modified = new TreeSet<>();
     final Map<String, Boolean> hookResults = new TreeMap<>();
     final List<String> hookRuns = new ArrayList<>();
     Optional<Installed> installed = Optional.empty();
-    Lineage lineage = Lineage.NONE;
-    String current = "";
+    Follower.Stored stored = Follower.Stored.NONE;
 
-    boolean up;
+    /** The versions whose migration has started here. */
+    final List<String> migrations = new ArrayList<>();
+
     int side;
     boolean matches;
     long clockOffsetNanos;
@@ -37,20 +42,24 @@ final class SimulatedMember implements Follower.Actions {
     boolean isRoot;
     boolean sending;
 
-    /** Whether the hook fails for every version. */
-    boolean broken;
-
     /** The token under which a wave has this member activating; empty otherwise. */
     String inWave = "";
 
     private final DeploymentSimulation world;
     private int life;
-    private int drives;
+    private final Map<String, Driver> drivers = new TreeMap<>();
+    private SortedMap<String, Ledger> ledgers = new TreeMap<>();
+
+    /** Raised when a hook ends, so that it has only one result. */
+    private int hooks;
+
+    private Runnable kill = () -> {};
+    private boolean cancelled;
     private long wakeNanos;
 
     SimulatedMember(DeploymentSimulation world, String name, String site, boolean matches) {
+        super(name);
         this.world = world;
-        this.name = name;
         this.site = site;
         this.matches = matches;
     }
@@ -61,25 +70,21 @@ final class SimulatedMember implements Follower.Actions {
 
     void start() {
         up = true;
+        disturbedNanos = world.nowNanos;
         isRoot = false;
         wakeNanos = Long.MAX_VALUE;
         permits = new Permits(now());
         follower = new Follower(
-                now(),
-                name,
-                new Follower.Programs(
-                        world.hasHealthChecks
-                                ? Set.of(Follower.Program.HOOK, Follower.Program.HEALTH_CHECK)
-                                : Set.of(Follower.Program.HOOK),
-                        Duration.ofSeconds(10),
-                        3),
-                new Follower.Stored(installed, lineage, "", List.of()),
-                this);
+                now(), name, new Follower.Programs(world.programs, Duration.ofSeconds(10), 3), stored, this);
         merge();
     }
 
     void crash() {
         up = false;
+        disturbedNanos = world.nowNanos;
+        busyNanos = world.nowNanos;
+        drivers.clear();
+        hooks++;
         life++;
         sending = false;
         inWave = "";
@@ -102,7 +107,7 @@ final class SimulatedMember implements Follower.Actions {
 
     void reconcile() {
         long wake = follower.reconcile(now());
-        lineage = follower.stored().lineage();
+        stored = follower.stored();
         if (wake != TreeProtocol.NEVER && wake - clockOffsetNanos < wakeNanos) {
             long at = wake - clockOffsetNanos;
             assertThat(at).as("the next wake-up of %s", name).isGreaterThan(world.nowNanos);
@@ -119,38 +124,75 @@ final class SimulatedMember implements Follower.Actions {
 
     /** Applies the records, after one has changed. */
     void merge() {
-        ledger = records.values().stream().reduce(Ledger.EMPTY, Ledger::merge);
+        ledgers = new TreeMap<>();
+        records.forEach((key, record) -> ledgers.merge(environmentOf(key), record, Ledger::merge));
+        ledger = ledger("");
         world.ledgerChanged(this);
         follower.update(
-                new Environments(new TreeMap<>(Map.of("", ledger)), selector -> matches),
-                environment -> records.values().stream()
-                        .flatMap(own -> own.head().stream())
+                new Environments(ledgers, this::isSelectedBy),
+                environment -> records.entrySet().stream()
+                        .filter(record -> environmentOf(record.getKey()).equals(environment))
+                        .flatMap(record -> record.getValue().head().stream())
                         .toList());
         reconcile();
     }
 
-    void write(Generation generation) {
-        records.put(name, ledger.with(generation));
-        world.written(this, generation);
+    private String environmentOf(String key) {
+        return key.substring(name.length());
+    }
+
+    Ledger ledger(String environment) {
+        return ledgers.getOrDefault(environment, Ledger.EMPTY);
+    }
+
+    SortedMap<String, Ledger> ledgersExcept(String environment) {
+        SortedMap<String, Ledger> others = new TreeMap<>(ledgers);
+        others.remove(environment);
+        return others;
+    }
+
+    boolean isSelectedBy(String selector) {
+        return matches && selects(selector, labels);
+    }
+
+    Report respond(String environment, String selector, Optional<String> scope) {
+        return matches
+                ? follower.standing(now()).respond(environment, selector, scope)
+                : Report.of(Report.State.OTHER, "");
+    }
+
+    private void write(String environment, Generation generation) {
+        records.put(name + environment, ledger(environment).with(generation));
+        world.written(this, environment, generation);
         merge();
     }
 
-    void command(Generation generation) {
-        write(generation);
-        drive(++drives, new Driver(), generation);
+    void command(String environment, Generation generation) {
+        write(environment, generation);
+        Driver driver = new Driver();
+        drivers.put(environment, driver);
+        drive(environment, driver, generation);
     }
 
-    private void drive(int number, Driver driver, Generation started) {
+    boolean drives(String environment) {
+        return drivers.containsKey(environment);
+    }
+
+    private void drive(String environment, Driver driver, Generation started) {
         later(2500, () -> {
-            Survey survey = world.survey(this);
+            Survey survey = world.survey(this, environment);
             later(
                     200,
-                    () -> ledger.head()
-                            .filter(head -> number == drives && head.isDrivenAs(started))
-                            .ifPresent(head -> {
-                                driver.step(now(), head, survey).ifPresent(next -> write(head.with(next)));
-                                drive(number, driver, started);
-                            }));
+                    () -> ledger(environment)
+                            .head()
+                            .filter(head -> driver.equals(drivers.get(environment)) && head.isDrivenAs(started))
+                            .ifPresentOrElse(
+                                    head -> {
+                                        driver.step(now(), head, survey)
+                                                .ifPresent(next -> write(environment, head.with(next)));
+                                        drive(environment, driver, started);
+                                    },
+                                    () -> drivers.remove(environment, driver)));
         });
     }
 
@@ -194,46 +236,116 @@ final class SimulatedMember implements Follower.Actions {
     @Override
     public void activate(Installed next, Intent intent) {
         String version = next.content().version();
-        Generation head = ledger.head().orElseThrow();
+        Generation head = ledger(follower.stored().environment()).head().orElseThrow();
         inWave = head.admits(name)
                         && head.intent().desired().equals(next.content())
                         && !next.content().equals(head.intent().stable().orElse(null))
                 ? head.token()
                 : "";
         world.activating(this, head);
+        cancelled = false;
+
         later(50, () -> {
             assertThat(versions.contains(version) || modified.contains(version))
                     .as("%s is complete on %s", version, name)
                     .isTrue();
-            current = version;
-            if (hookResults.containsKey(next.run())) {
-                follower.activated(now(), result(hookResults.get(next.run())));
-                return;
+            if (!current.equals(version)) {
+                world.observer.switching(this, version);
+                current = version;
             }
-            hookRuns.add(version);
-            later(3000, () -> {
-                boolean passed = !broken && (world.hasHealthChecks || world.passes(version));
-                hookResults.put(next.run(), passed);
+            if (next.run().isEmpty() || hookResults.containsKey(next.run())) {
+                follower.activated(now(), result(hookResults.getOrDefault(next.run(), true)));
+            } else {
+                restartService(next.run());
+            }
+        });
+    }
+
+    private void restartService(String run) {
+        hookRuns.add(current);
+        served = false;
+        outageNanos = world.nowNanos;
+        boolean works = !broken && (world.hasHealthChecks || world.passes(current));
+        runHook(current.startsWith("hang") ? Hook.HANGS : works ? Hook.WORKS : Hook.FAILS, passed -> {
+            hookResults.put(run, passed);
+            failedSinceDrain |= !passed;
+            if (passed && !current.startsWith("bad")) {
+                outageNanos = current.startsWith("late") ? world.nowNanos + LATE_CRASH.toNanos() : NEVER;
+            }
+        });
+    }
+
+    private void runHook(Hook behaviour, Consumer<Boolean> effect) {
+        assertThat(busyNanos).as("the end of the last hook of %s", name).isNotEqualTo(NEVER);
+        busyNanos = NEVER;
+        int number = hooks;
+        Consumer<Boolean> end = passed -> {
+            if (hooks == number) {
+                hooks++;
+                busyNanos = world.nowNanos;
+                effect.accept(passed);
                 follower.activated(now(), result(passed));
-            });
+            }
+        };
+        kill = () -> later(100, () -> end.accept(false));
+        execute(behaviour, end);
+        if (cancelled) {
+            kill.run();
+        }
+    }
+
+    private void execute(Hook behaviour, Consumer<Boolean> end) {
+        int expected = life;
+        world.at(world.nowNanos + (behaviour == Hook.HANGS ? HOOK_TIMEOUT.toNanos() : 0), () -> {
+            if (life == expected) {
+                later(3000, () -> end.accept(behaviour == Hook.WORKS));
+            }
         });
     }
 
     @Override
-    public void run(Follower.Program hook, Installed next, Intent intent) {}
+    public void run(Follower.Program hook, Installed next, Intent intent) {
+        cancelled = false;
+        if (hook == Follower.Program.BEFORE_SWITCH) {
+            failedSinceDrain &= drained || outageNanos <= world.nowNanos;
+            drained = true;
+            runHook(drain, passed -> {});
+        } else {
+            runHook(current.startsWith("stuck") ? Hook.HANGS : Hook.WORKS, passed -> drained &= !passed);
+        }
+    }
 
     @Override
-    public void cancel() {}
+    public void cancel() {
+        cancelled = true;
+        kill.run();
+    }
 
     @Override
-    public void migrate(Intent intent, String previous) {}
+    public void migrate(Intent intent, String previous) {
+        Hook behaviour = migration;
+        migrations.add(intent.desired().version());
+        world.observer.migrating(intent.id());
+        execute(behaviour, passed -> {
+            if (passed) {
+                world.observer.migrated(intent.id());
+            }
+            follower.migrated(result(passed), behaviour != Hook.HANGS);
+        });
+    }
 
     @Override
     public void check(long number, Installed next, Intent intent) {
-        later(
-                100,
-                () -> follower.checked(
-                        now(), number, result(world.passes(next.content().version()))));
+        later(100, () -> {
+            boolean passed = world.passes(current) && world.nowNanos < outageNanos && lostProbes == 0;
+            lostProbes = Math.max(0, lostProbes - 1);
+            served |= passed;
+            if (!passed) {
+                failedSinceDrain = true;
+                busyNanos = Math.max(busyNanos, world.nowNanos);
+            }
+            follower.checked(now(), number, result(passed));
+        });
     }
 
     private static Follower.Result result(boolean passed) {
