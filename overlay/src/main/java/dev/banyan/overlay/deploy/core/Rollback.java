@@ -129,7 +129,7 @@ public record Rollback(String name, Ledger ledger, Generation head, Survey surve
         StableVersions next = stable;
         Set<String> selectors = new TreeSet<>();
         for (Assignment one : deployed) {
-            if (survey.concerns(one, scope) && selectors.add(one.selector())) {
+            if (!Selectors.contradict(one.selector(), scope) && selectors.add(one.selector())) {
                 next = next.returnedTo(one, scope);
             }
         }

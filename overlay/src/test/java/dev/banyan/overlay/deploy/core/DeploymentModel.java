@@ -65,6 +65,9 @@ final class DeploymentModel {
         /** The versions that an abort or a rollback has taken from members. */
         private final Map<Machine, Set<String>> withdrawn = new LinkedHashMap<>();
 
+        /** The members that it has selected while they ran some version. */
+        private final Set<Machine> adopted = new LinkedHashSet<>();
+
         /** The open rollout, after those that it has superseded. */
         private final List<Rollout> unfinished = new ArrayList<>();
 
@@ -265,7 +268,10 @@ final class DeploymentModel {
                     rollout.failed.add(member);
                 }
             }
-            if (isSelected || (everReverted && gave(member))) {
+            if (isSelected && !member.current.isEmpty()) {
+                adopted.add(member);
+            }
+            if (isSelected || (everReverted && (gave(member) || (adopted.contains(member) && !isElsewhere(member))))) {
                 String stable = history.stable(member);
                 if (!stable.isEmpty()) {
                     permit(known, stable);

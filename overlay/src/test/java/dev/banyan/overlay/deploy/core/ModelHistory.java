@@ -83,7 +83,7 @@ final class ModelHistory {
     /** Makes a version stable again wherever it was deployed within a scope. */
     void returnTo(String version, String scope) {
         for (Success old : List.copyOf(successes)) {
-            if (old.version.equals(version) && reaches(old.selected, scope)) {
+            if (old.version.equals(version) && !within(scope, old.selected).isEmpty()) {
                 List<List<String>> members = within(scope, old.selected);
                 List<Success> later = successes.stream()
                         .takeWhile(one -> !one.version.equals(version) || !one.standing.containsAll(members))

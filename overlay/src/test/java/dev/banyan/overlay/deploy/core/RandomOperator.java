@@ -32,7 +32,7 @@ final class RandomOperator implements DeploymentSimulation.Observer {
     RandomOperator(int seed) {
         // The first numbers of consecutive seeds are similar.
         random = new Random(new Random(seed).nextLong());
-        environments = random.nextInt(3) == 0 ? List.of("test", "live", "test", "live", "edge") : List.of("");
+        environments = random.nextInt(3) == 0 ? List.of("test", "live", "live", "edge") : List.of("");
         drains = random.nextBoolean();
         boolean migrates = random.nextInt(3) == 0;
         Set<Follower.Program> programs = EnumSet.of(Follower.Program.HOOK, Follower.Program.HEALTH_CHECK);
@@ -47,7 +47,8 @@ final class RandomOperator implements DeploymentSimulation.Observer {
         fleet.add("stage=test", "zone=a");
         fleet.add("stage=live", "zone=a");
         fleet.add("stage=live", "zone=b");
-        fleet.add(anyLabels());
+        // The third environment selects this zone, so that a change of labels can cause an overlap.
+        fleet.add(environments.size() > 1 ? new String[] {"stage=none", "zone=c"} : anyLabels());
         model = new DeploymentModel(fleet.servers, migrates);
     }
 
@@ -102,7 +103,7 @@ final class RandomOperator implements DeploymentSimulation.Observer {
     }
 
     private String[] anyLabels() {
-        return new String[] {"stage=" + any(List.of("test", "live", "none")), "zone=" + any(List.of("a", "b", "c"))};
+        return new String[] {"stage=" + any(List.of("test", "live", "none")), "zone=" + any(List.of("a", "b", "c", "c"))};
     }
 
     private String anySelector() {
@@ -287,7 +288,7 @@ final class RandomOperator implements DeploymentSimulation.Observer {
     }
 
     private void fault(SimulatedMember server) {
-        Fault fault = any(List.of(Fault.values()));
+        Fault fault = environments.size() > 1 && random.nextInt(4) == 0 ? Fault.LABELS : any(List.of(Fault.values()));
         switch (fault) {
             case STOP -> fleet.stop(server);
             case RESTART -> {

@@ -180,9 +180,30 @@ class RollbackSimulationTest extends FleetScenario {
         }
         fleet.environment = "live";
         fleet.relabel(first, LIVE);
+        long lastHookNanos = first.busyNanos;
         start("good-live", LIVE, Fleet.batches(1));
         fleet.command(Commands::pause);
         fleet.run(30);
         assertThat(first.hookRuns).containsExactly("good-one", "good-two");
+        assertThat(first.busyNanos).isEqualTo(lastHookNanos);
+    }
+
+    @Test
+    void aMemberInTwoEnvironmentsSwitchesOnlyToUndoItsOwnDeployment() {
+        fleet.add(TEST, "zone=c");
+        fleet.environment = "edge";
+        deploy("good-edge", "zone=c");
+        fleet.environment = "live";
+        assertThat(fleet.deploy("good1", "zone!=a", Fleet.batches(0), false)).isFalse();
+        deploy("good1", LIVE);
+        deploy("good2", LIVE);
+        fleet.relabel(first, LIVE, "zone=c");
+        assertThat(fleet.status().with(Report.Flag.OVERLAP)).containsExactly(first.name);
+        rollback(Rollback.Request.PREVIOUS, 60);
+        fleet.stop(first);
+        deploy("good3", LIVE);
+        fleet.start(first);
+        fleet.run(60);
+        assertThat(running()).containsExactly("good1", "good3", "good3", "good-edge");
     }
 }
