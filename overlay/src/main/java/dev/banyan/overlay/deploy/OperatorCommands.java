@@ -286,7 +286,7 @@ return new Request(key, selector, strategy, options, survey);
     /** A stable version of another environment, which members supply. */
     Origin environment(DeploymentKey from, Optional<String> version) {
         return (request, isDryRun) -> surveyHead(from).thenCompose(survey -> {
-            // The members of that environment need not follow this node.
+            
             Assignment tested = commands(from, survey).promoted(version);
             DeployOptions options = request.options();
             Content content = tested.content();
@@ -357,23 +357,21 @@ return requireHolder(from, content).thenApply(held -> build);
             Content target = planned.intent().desired();
             boolean isPinned = planned.id().equals(head.id())
                     || head.intent().stable().filter(target::equals).isPresent();
-            boolean continues = head.reverts()
-                    && request.version().isEmpty()
-                    && commands.ledger()
-                            .with(planned)
-                            .stable()
-                            .equals(commands.ledger().stable());
-            List<String> notes = continues
-                    ? List.of(
-                            "continuing the unfinished rollback; to go further back, choose a version with --version-id")
-                    : List.of();
-            return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
+            List<String> notes = request.version().isEmpty() ? repetition(commands.ledger(), planned).stream().toList() : List.of();
+return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
                     .thenCompose(held -> execute(key, survey, current -> current.rollback(stamp, request)))
                     .thenApply(generation -> new Started(generation.id(), notes));
         });
     }
 
-    private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {
+    /** Says what a rollback does that follows another one. */
+private static Optional<String> repetition(Ledger ledger, Generation planned) {
+return ledger.head().filter(Generation::reverts).map(head -> ledger.with(planned).stable().equals(ledger.stable())
+? "continuing the unfinished rollback; to go further back, choose a version with --version-id"
+: "the last rollback has finished, so this one undoes a further deployment");
+}
+
+private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {
         return surveys.ask(new DeployMessages.Probe(key, context.self(), selector, false, Optional.empty()));
     }
 

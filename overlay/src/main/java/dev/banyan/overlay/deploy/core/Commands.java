@@ -65,7 +65,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         int known = targets().known();
         Generation running =
                 ledger.live().filter(head -> !head.phase().isFinal()).orElse(null);
-        if (running != null && !supersede) {
+        if (running != null) {
+requireNoMigration(running.progress().migration());
+}
+if (running != null && !supersede) {
             throw new CommandRefusedException(
                     "generation " + running.intent().number() + " of " + name + " is still being rolled out by "
                             + running.progress().turn().driver()
@@ -90,7 +93,14 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         }
     }
 
-    /** Whether a finished rollout has shown that enough targets have its record. */
+    /** The next migration waits for a running one only if it runs on the same member. */
+private void requireNoMigration(Migration migration) {
+if (migration.state() == Migration.State.UNKNOWN || (migration.state() == Migration.State.RUNNING && !survey.targets().containsKey(migration.member()))) {
+throw new CommandRefusedException("the migration of " + name + " may still be running on " + migration.member() + "; check it, and then resume the rollout or roll it back");
+}
+}
+
+/** Whether a finished rollout has shown that enough targets have its record. */
     private static boolean isReplicated(Generation head) {
         return head.intent().kind() == Intent.Kind.DEPLOY
                 && (head.phase() == Progress.Phase.COMPLETE
@@ -174,7 +184,10 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                 && survey.with(Report.Flag.STRANDED).containsAll(survey.in(Report.State.FAILED))) {
             return head;
         }
-        Intent intent = intent(stamp, Intent.Kind.ROLLBACK, plan.target(), plan.earlier(), undone.strategy())
+        // The members that a partial rollback leaves alone remain targets.
+boolean isPartial = request.scope().filter(scope -> head.phase() == Progress.Phase.COMPLETE && !Selectors.implies(head.selector(), scope) && !Selectors.contradict(head.selector(), scope)).isPresent();
+Assignment target = Assignment.of(isPartial ? head.selector() : plan.target().selector(), plan.target().content(), "");
+Intent intent = intent(stamp, Intent.Kind.ROLLBACK, target, plan.earlier(), undone.strategy())
                 .with(
                         undone.strategy(),
                         new Intent.Details(
@@ -202,21 +215,25 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         if (digits.isPresent()) {
             return Rollback.find(name, ledger, digits.get()).get(0);
         }
-        List<String> unhealthy = survey.relativeTo(head).with(Report.Flag.UNHEALTHY);
-        if (head.phase() != Progress.Phase.COMPLETE || !unhealthy.isEmpty()) {
-            throw new CommandRefusedException(
-                    "cannot promote " + name + ": "
-                            + (head.phase() == Progress.Phase.COMPLETE
-                                    ? "it is unhealthy on " + listed(unhealthy)
-                                    : head.phase().isWatched()
-                                            ? "its rollout has not ended"
-                                            : "its last rollout has failed")
-                            + "; to promote a stable version regardless, choose it from 'banyan deployments history' with --version-id");
-        }
-        return head.intent().assignment();
-    }
+        Optional<String> doubt = doubt(head);
+if (doubt.isPresent()) {
+throw new CommandRefusedException("cannot promote " + name + ": " + doubt.get() + "; to promote a stable version regardless, choose it from 'banyan deployments history' with --version-id");
+}
+return head.intent().assignment();
+}
 
-    /** Ends the deployment. */
+/** The reason why the current version does not count as tested. */
+private Optional<String> doubt(Generation head) {
+if (head.phase() != Progress.Phase.COMPLETE) {
+return Optional.of(head.phase().isWatched() ? "its rollout has not ended" : "its last rollout has failed");
+}
+if (survey.targets().isEmpty()) {
+return Optional.of("none of its members reports its health to " + self);
+}
+return Optional.of(survey.with(Report.Flag.UNHEALTHY)).filter(members -> !members.isEmpty()).map(members -> "it is unhealthy on " + listed(members));
+}
+
+/** Ends the deployment. */
     public Generation remove(Stamp stamp, boolean deleteFiles) {
         Generation last = (deleteFiles
                         ? ledger.head().filter(head -> head.intent().kind() != Intent.Kind.PURGE)

@@ -46,7 +46,10 @@ final class Switcher {
     /** The last goal; null before the first. */
     private @Nullable Goal goal;
 
-    private int retries;
+    /** Whether the service did not work when the current activation began, so that a failed drain must not keep a fix from it. */
+private boolean wasBroken;
+
+private int retries;
     private long retryNanos;
 
     Switcher(long nowNanos, Wiring wiring, Optional<Installed> stored) {
@@ -237,7 +240,7 @@ final class Switcher {
             Follower.Result drain = running.result();
             if (!wanted.equals(Optional.of(running.target.content()))) {
                 activation = null;
-            } else if (drain.failure().isEmpty() || running.target.rollback()) {
+            } else if (drain.failure().isEmpty() || running.target.rollback() || wasBroken) {
                 save(running.target);
                 running.switchOver(nowNanos);
             } else {
@@ -357,7 +360,8 @@ final class Switcher {
                                 : last.content().version())
                         .orElse(""),
                 to.reverts() && installed.isPresent());
-        boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH)
+        wasBroken = hasOutcome(Installed.Outcome.FAILED) || health.outage().isPresent();
+boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH)
                 && !adopts
                 && !(next.rollback() && (isDown() || to.head().isImmediate()));
         refused = Optional.empty();

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.BeforeEach;
@@ -107,4 +108,13 @@ class LifecycleHookSimulationTest extends FleetScenario {
         assertThat(fleet.status().with(Report.Flag.MIGRATING)).containsExactly(first.name);
         assertAllServe("good1");
     }
+
+@Test
+void aRolloutWhoseMigrationMayBeRunningIsNotSuperseded() {
+startMigration();
+fleet.stop(first);
+await(Progress.Phase.PAUSED);
+
+assertThatThrownBy(() -> new Commands("app", fleet.console.name, fleet.console.ledger, fleet.status()).requireDeployable(LIVE, Fleet.batches(1), true)).hasMessageContaining("may still be running on " + first.name);
+}
 }
