@@ -36,8 +36,8 @@ public interface Deployments {
     }
 
     /**
-     * Deploys the bytes that another environment runs to this one. Members supply them, so the build is not needed. 
-*
+     * Deploys the bytes that another environment runs to this one. Members supply them, so the build is not needed.
+     *
      * @param version a prefix of the ID of a version that was stable there; empty for its current version, which must have succeeded and be healthy
      */
     default CompletionStage<DeploymentStatus> promote(

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.OverlayException;
@@ -61,12 +60,7 @@ final class OperatorCommands {
     record Request(DeploymentKey key, String selector, Strategy strategy, DeployOptions options, Survey survey) {}
 
     /** A version to deploy, with the text for the history and warnings. */
-    record Build(
-            Content content,
-            String fingerprint,
-            long contentBytes,
-            String message,
-            List<String> notes) {}
+    record Build(Content content, String fingerprint, long contentBytes, String message, List<String> notes) {}
 
     /** Provides the version of a deployment. */
     @FunctionalInterface
@@ -104,16 +98,27 @@ final class OperatorCommands {
     }
 
     /** A named environment keeps its waves, so that a forgotten option does not switch all its members at once. */
-private Strategy strategy(DeploymentKey key, DeployOptions options) {
-Strategy given = strategy(options);
-return context.trusted(key).live()
-.filter(head -> !key.environment().isEmpty() && given.canary() == 0 && given.batch() == 0 && !given.bySite())
-.map(head -> head.intent().strategy())
-.map(last -> new Strategy(last.canary(), last.batch(), last.percent(), given.interval().isZero() ? last.interval() : given.interval(), last.manual(), last.bySite(), given.gate(), given.keepVersions(), given.bake()))
-.orElse(given);
-}
+    private Strategy strategy(DeploymentKey key, DeployOptions options) {
+        Strategy given = strategy(options);
+        return context.trusted(key)
+                .live()
+                .filter(head ->
+                        !key.environment().isEmpty() && given.canary() == 0 && given.batch() == 0 && !given.bySite())
+                .map(head -> head.intent().strategy())
+                .map(last -> new Strategy(
+                        last.canary(),
+                        last.batch(),
+                        last.percent(),
+                        given.interval().isZero() ? last.interval() : given.interval(),
+                        last.manual(),
+                        last.bySite(),
+                        given.gate(),
+                        given.keepVersions(),
+                        given.bake()))
+                .orElse(given);
+    }
 
-CompletableFuture<Started> deploy(Origin origin, DeploymentKey key, DeployOptions options) {
+    CompletableFuture<Started> deploy(Origin origin, DeploymentKey key, DeployOptions options) {
         return request(key, options)
                 .thenCompose(request -> origin.get(request, false).thenCompose(build -> {
                     List<String> notes = notes(request, build);
@@ -171,10 +176,14 @@ CompletableFuture<Started> deploy(Origin origin, DeploymentKey key, DeployOption
         List<String> notes = new ArrayList<>(build.notes());
         commands.selection(request.selector()).change().ifPresent(notes::add);
         if (!request.strategy().equals(strategy(request.options()))) {
-notes.add("using the waves of the last deployment of " + request.key() + "; --canary or --batch overrides them");
-}
-Sharing.minus(request.options().unshared(), commands.sharing(List.of(), List.of()).shared()).forEach(path -> notes.add("--unshare names " + path + ", which this deployment does not share"));
-List<String> named = build.content().shared();
+            notes.add("using the waves of the last deployment of " + request.key()
+                    + "; --canary or --batch overrides them");
+        }
+        Sharing.minus(
+                        request.options().unshared(),
+                        commands.sharing(List.of(), List.of()).shared())
+                .forEach(path -> notes.add("--unshare names " + path + ", which this deployment does not share"));
+        List<String> named = build.content().shared();
         List<String> inherited = Sharing.minus(
                 commands.sharing(named, request.options().unshared()).shared(), named);
         if (!inherited.isEmpty() && build.content().file().isEmpty()) {
@@ -206,8 +215,8 @@ List<String> named = build.content().shared();
             Commands commands = commands(key, survey);
             requireNoOverlap(commands, key, selector);
             Strategy strategy = strategy(key, options);
-commands.requireDeployable(selector, strategy, options.supersede());
-return new Request(key, selector, strategy, options, survey);
+            commands.requireDeployable(selector, strategy, options.supersede());
+            return new Request(key, selector, strategy, options, survey);
         });
     }
 
@@ -267,8 +276,7 @@ return new Request(key, selector, strategy, options, survey);
                             directory(name),
                             name,
                             context.host().self());
-            return new Build(
-                    content, fingerprint, source.contentBytes(), options.message(), source.notes());
+            return new Build(content, fingerprint, source.contentBytes(), options.message(), source.notes());
         } catch (IOException e) {
             throw new OverlayException(
                     String.valueOf(StoreException.of("deploy", path, e).getMessage()), e);
@@ -286,7 +294,6 @@ return new Request(key, selector, strategy, options, survey);
     /** A stable version of another environment, which members supply. */
     Origin environment(DeploymentKey from, Optional<String> version) {
         return (request, isDryRun) -> surveyHead(from).thenCompose(survey -> {
-            
             Assignment tested = commands(from, survey).promoted(version);
             DeployOptions options = request.options();
             Content content = tested.content();
@@ -297,9 +304,15 @@ return new Request(key, selector, strategy, options, survey);
                     .share(Sharing.minus(content.shared(), options.unshared()))
                     .share(options.shared())
                     .shared();
-            Build build = new Build(content.withShared(shared), tested.fingerprint(), content.streamBytes(),
-options.message().isEmpty() ? "promoted from " + Environments.text(from.environment()) : options.message(), List.of());
-return requireHolder(from, content).thenApply(held -> build);
+            Build build = new Build(
+                    content.withShared(shared),
+                    tested.fingerprint(),
+                    content.streamBytes(),
+                    options.message().isEmpty()
+                            ? "promoted from " + Environments.text(from.environment())
+                            : options.message(),
+                    List.of());
+            return requireHolder(from, content).thenApply(held -> build);
         });
     }
 
@@ -357,21 +370,25 @@ return requireHolder(from, content).thenApply(held -> build);
             Content target = planned.intent().desired();
             boolean isPinned = planned.id().equals(head.id())
                     || head.intent().stable().filter(target::equals).isPresent();
-            List<String> notes = request.version().isEmpty() ? repetition(commands.ledger(), planned).stream().toList() : List.of();
-return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
+            List<String> notes = request.version().isEmpty()
+                    ? repetition(commands.ledger(), planned).stream().toList()
+                    : List.of();
+            return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
                     .thenCompose(held -> execute(key, survey, current -> current.rollback(stamp, request)))
                     .thenApply(generation -> new Started(generation.id(), notes));
         });
     }
 
     /** Says what a rollback does that follows another one. */
-private static Optional<String> repetition(Ledger ledger, Generation planned) {
-return ledger.head().filter(Generation::reverts).map(head -> ledger.with(planned).stable().equals(ledger.stable())
-? "continuing the unfinished rollback; to go further back, choose a version with --version-id"
-: "the last rollback has finished, so this one undoes a further deployment");
-}
+    private static Optional<String> repetition(Ledger ledger, Generation planned) {
+        return ledger.head()
+                .filter(Generation::reverts)
+                .map(head -> ledger.with(planned).stable().equals(ledger.stable())
+                        ? "continuing the unfinished rollback; to go further back, choose a version with --version-id"
+                        : "the last rollback has finished, so this one undoes a further deployment");
+    }
 
-private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {
+    private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {
         return surveys.ask(new DeployMessages.Probe(key, context.self(), selector, false, Optional.empty()));
     }
 

@@ -193,7 +193,7 @@ class PackageDirectionTest {
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
                         "overlay.deploy.core",
-"overlay.text",
+                        "overlay.text",
                         "overlay.group",
                         "overlay.hook",
                         "overlay.records..",

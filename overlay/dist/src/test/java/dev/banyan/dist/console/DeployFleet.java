@@ -55,9 +55,7 @@ final class DeployFleet implements AutoCloseable {
     DeployFleet(Path directory, int count, String... hooks) throws IOException {
         this.hooks = List.of(hooks);
         this.directory = directory;
-        this.config = Files.writeString(
-                directory.resolve("node.conf"),
-                """
+        this.config = Files.writeString(directory.resolve("node.conf"), """
                 banyan { name = build, light = on, tree.root-preference = 1, state-directory = "%s" }
                 banyan { security.insecure = on, deploy.from = [build, ci] }
                 """.formatted(directory.resolve("state")));
@@ -141,10 +139,12 @@ final class DeployFleet implements AutoCloseable {
 
     /** The same on the node with this configuration file. */
     static Run deployFrom(Path config, Path build, String options) {
-        return runOn(config, Stream.concat(
-                        Stream.of("deploy", build.toString(), "--name", "shop", "--timeout", "5m"),
-                        Stream.of(options.split(" ")))
-                .toArray(String[]::new));
+        return runOn(
+                config,
+                Stream.concat(
+                                Stream.of("deploy", build.toString(), "--name", "shop", "--timeout", "5m"),
+                                Stream.of(options.split(" ")))
+                        .toArray(String[]::new));
     }
 
     @Override

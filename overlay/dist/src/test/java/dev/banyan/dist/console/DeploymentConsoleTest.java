@@ -194,8 +194,10 @@ class DeploymentConsoleTest {
         try (DeployFleet fleet = new DeployFleet(directory, 3, "before-switch")) {
             for (String version : List.of("1", "2")) {
                 Path build = checkedBuild(version);
-                fleet.deploy(build, "--min-healthy 0s --environment default --where stage=test").assertSucceeded();
-                fleet.deploy(build, "--min-healthy 0s --environment live --where stage=live").assertSucceeded();
+                fleet.deploy(build, "--min-healthy 0s --environment default --where stage=test")
+                        .assertSucceeded();
+                fleet.deploy(build, "--min-healthy 0s --environment live --where stage=live")
+                        .assertSucceeded();
             }
             Path outage = Files.createFile(directory.resolve("down-3"));
             open(fleet);
@@ -223,7 +225,8 @@ class DeploymentConsoleTest {
 
             clickIn("live", "Roll back");
             assertThat(texts("[data-sure]")).containsExactly("Roll back all members of live by a further version?");
-            fleet.deploy(checkedBuild("3"), "--min-healthy 0s --environment live").assertSucceeded();
+            fleet.deploy(checkedBuild("3"), "--min-healthy 0s --environment live")
+                    .assertSucceeded();
             await("the question lapses").until(() -> texts("[data-sure]").isEmpty());
             assertThat(browser.manage().logs().get(LogType.BROWSER).getAll()).isEmpty();
         }
@@ -236,7 +239,8 @@ class DeploymentConsoleTest {
             Path build = build("1", "true");
             Path runs = directory.resolve("migrations");
             Files.writeString(build.resolve("before-rollout"), "echo ran >>" + runs + "; kill -KILL $$");
-            fleet.deploy(build, "--min-healthy 0s --environment test --where stage=test --detach").assertSucceeded();
+            fleet.deploy(build, "--min-healthy 0s --environment test --where stage=test --detach")
+                    .assertSucceeded();
             open(fleet);
             awaitTexts(".cause", "the outcome of the migration on web-1 is unknown");
 
@@ -249,10 +253,12 @@ class DeploymentConsoleTest {
                         return new Response('{"error": "refused late"}', { status: 202 });
                     };""");
             click("Resume");
-            await().until(() -> browser.findElement(By.tagName("body")).getText().contains("refused late"));
+            await().until(() ->
+                    browser.findElement(By.tagName("body")).getText().contains("refused late"));
 
             clickIn("test", "Retry migration", "Run the migration again?");
-            await().until(() -> Files.readAllLines(runs).size() == 2 && texts(":disabled").isEmpty());
+            await().until(() ->
+                    Files.readAllLines(runs).size() == 2 && texts(":disabled").isEmpty());
             clickIn("test", "Skip migration", "Continue without running it?");
 
             awaitTexts(".state", "succeeded");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
+
 /** The speed of {@code rollback --now}. */
 @Tag("long")
 @Tag("measured")
@@ -62,16 +63,19 @@ class ImmediateRollbackTest {
         Path pids = Files.createFile(directory.resolve("pids"));
         Path runs = directory.resolve("runs");
         try (DeployFleet fleet = new DeployFleet(directory, MEMBERS)) {
-            fleet.deploy(build("good", "echo $BANYAN_ROLLBACK >>" + runs), "--min-healthy 0s").assertSucceeded();
+            fleet.deploy(build("good", "echo $BANYAN_ROLLBACK >>" + runs), "--min-healthy 0s")
+                    .assertSucceeded();
             // All members are canaries, and an ordinary rollback would proceed in batches.
             fleet.deploy(
                             build("bad", "PIDS=" + pids + "\n" + HANGING_HOOK),
                             "--min-healthy 0s --detach --batch 2 --canary " + MEMBERS)
                     .assertSucceeded();
-            hanging = await().until(() -> Files.readAllLines(pids), all -> all.size() == MEMBERS * PROCESSES_PER_HOOK)
-                    .stream()
-                    .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
-                    .toList();
+            hanging =
+                    await()
+                            .until(() -> Files.readAllLines(pids), all -> all.size() == MEMBERS * PROCESSES_PER_HOOK)
+                            .stream()
+                            .map(pid -> ProcessHandle.of(Long.parseLong(pid)).orElseThrow())
+                            .toList();
             assertThat(hanging).allMatch(ImmediateRollbackTest::isRunning);
             assertThat(fleet.versions()).containsOnly("bad");
             double load = ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage();

@@ -243,7 +243,8 @@ class LoadBalancedDeploymentTest {
 
             assertThat(run.exitCode()).as(run.toString()).isOne();
             assertThat(run.err()).contains("became unhealthy", "rolled back");
-            assertThat(Files.readAllLines(directory.resolve("crashing.started"))).hasSize(1);
+            assertThat(Files.readAllLines(directory.resolve("crashing.started")))
+                    .hasSize(1);
             assertAllServe(fleet, "first");
             // The canary served requests, and without retries its crash is visible to clients.
             assertThat(responses).containsOnlyKeys("first", "crashing", "failed");
@@ -257,10 +258,13 @@ class LoadBalancedDeploymentTest {
         try (DeployFleet fleet = drainedFleet()) {
             serveWithoutRetries(fleet);
             NodeProcess driver = fleet.startDeployerProcess();
-            await().until(() -> DeployFleet.runOn(driver.config, "deployments", "shop").exitCode() == 0);
+            await().until(() ->
+                    DeployFleet.runOn(driver.config, "deployments", "shop").exitCode() == 0);
             Path slow = Files.createFile(directory.resolve("slow-migration"));
-            DeployFleet.deployFrom(driver.config, drainedBuild("good"), WAVES + " --detach").assertSucceeded();
-            await().until(() -> Files.readAllLines(directory.resolve("migrations")).contains("good"));
+            DeployFleet.deployFrom(driver.config, drainedBuild("good"), WAVES + " --detach")
+                    .assertSucceeded();
+            await().until(() ->
+                    Files.readAllLines(directory.resolve("migrations")).contains("good"));
 
             driver.kill();
             await().until(() -> fleet.run("deployments", "shop").out().contains("its driver ci has stopped"));
@@ -270,9 +274,11 @@ class LoadBalancedDeploymentTest {
             Files.delete(slow);
 
             JsonNode report = await().until(
-                    () -> fleet.run("deployments", "shop", "--json").json(),
-                    status -> status.path("finished").asBoolean());
-            assertThat(report.path("succeeded").asBoolean()).as(report.toString()).isTrue();
+                            () -> fleet.run("deployments", "shop", "--json").json(),
+                            status -> status.path("finished").asBoolean());
+            assertThat(report.path("succeeded").asBoolean())
+                    .as(report.toString())
+                    .isTrue();
             assertAllServe(fleet, "good");
             assertThat(directory.resolve("migrations")).hasContent("first\ngood");
             assertThat(responses).containsOnlyKeys("first", "good");

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+
 /** One deployment during a rolling upgrade from the latest release. Every node is a member and a deployer. See {@link RollingUpgradeTest} for the builds. */
 @Tag("long")
 @EnabledIfSystemProperty(
@@ -87,7 +88,9 @@ class DeploymentUpgradeTest {
         JsonNode before = history(deployer);
         for (String command : commandsWithNewOptions()) {
             RecordedConsole console = RecordedConsole.piped();
-            assertThat(Main.run(console.console(), arguments(deployer, command))).as(command).isOne();
+            assertThat(Main.run(console.console(), arguments(deployer, command)))
+                    .as(command)
+                    .isOne();
             assertThat(console.err()).contains(texts).doesNotContain("n2");
         }
         assertThat(history(deployer)).isEqualTo(before);
@@ -117,7 +120,9 @@ class DeploymentUpgradeTest {
         nodes.forEach(member -> member.awaitTreeOf(nodes.size()));
         await().untilAsserted(() -> {
             JsonNode report = node.get("/v1/deployments/shop");
-            assertThat(report.at("/counts/CURRENT").asInt()).as(report.toString()).isEqualTo(nodes.size());
+            assertThat(report.at("/counts/CURRENT").asInt())
+                    .as(report.toString())
+                    .isEqualTo(nodes.size());
         });
         nodes.forEach(member -> assertThat(history(member)).as(member.name).isEqualTo(before));
     }
@@ -152,7 +157,9 @@ class DeploymentUpgradeTest {
 
     private static void run(NodeProcess node, String command) {
         RecordedConsole console = RecordedConsole.piped();
-        assertThat(Main.run(console.console(), arguments(node, command))).as(console.out() + console.err()).isZero();
+        assertThat(Main.run(console.console(), arguments(node, command)))
+                .as(console.out() + console.err())
+                .isZero();
     }
 
     private static void runReleased(NodeProcess node, String command) throws Exception {

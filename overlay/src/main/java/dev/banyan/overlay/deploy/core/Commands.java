@@ -66,9 +66,9 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
         Generation running =
                 ledger.live().filter(head -> !head.phase().isFinal()).orElse(null);
         if (running != null) {
-requireNoMigration(running.progress().migration());
-}
-if (running != null && !supersede) {
+            requireNoMigration(running.progress().migration());
+        }
+        if (running != null && !supersede) {
             throw new CommandRefusedException(
                     "generation " + running.intent().number() + " of " + name + " is still being rolled out by "
                             + running.progress().turn().driver()
@@ -94,13 +94,16 @@ if (running != null && !supersede) {
     }
 
     /** The next migration waits for a running one only if it runs on the same member. */
-private void requireNoMigration(Migration migration) {
-if (migration.state() == Migration.State.UNKNOWN || (migration.state() == Migration.State.RUNNING && !survey.targets().containsKey(migration.member()))) {
-throw new CommandRefusedException("the migration of " + name + " may still be running on " + migration.member() + "; check it, and then resume the rollout or roll it back");
-}
-}
+    private void requireNoMigration(Migration migration) {
+        if (migration.state() == Migration.State.UNKNOWN
+                || (migration.state() == Migration.State.RUNNING
+                        && !survey.targets().containsKey(migration.member()))) {
+            throw new CommandRefusedException("the migration of " + name + " may still be running on "
+                    + migration.member() + "; check it, and then resume the rollout or roll it back");
+        }
+    }
 
-/** Whether a finished rollout has shown that enough targets have its record. */
+    /** Whether a finished rollout has shown that enough targets have its record. */
     private static boolean isReplicated(Generation head) {
         return head.intent().kind() == Intent.Kind.DEPLOY
                 && (head.phase() == Progress.Phase.COMPLETE
@@ -185,9 +188,16 @@ throw new CommandRefusedException("the migration of " + name + " may still be ru
             return head;
         }
         // The members that a partial rollback leaves alone remain targets.
-boolean isPartial = request.scope().filter(scope -> head.phase() == Progress.Phase.COMPLETE && !Selectors.implies(head.selector(), scope) && !Selectors.contradict(head.selector(), scope)).isPresent();
-Assignment target = Assignment.of(isPartial ? head.selector() : plan.target().selector(), plan.target().content(), "");
-Intent intent = intent(stamp, Intent.Kind.ROLLBACK, target, plan.earlier(), undone.strategy())
+        boolean isPartial = request.scope()
+                .filter(scope -> head.phase() == Progress.Phase.COMPLETE
+                        && !Selectors.implies(head.selector(), scope)
+                        && !Selectors.contradict(head.selector(), scope))
+                .isPresent();
+        Assignment target = Assignment.of(
+                isPartial ? head.selector() : plan.target().selector(),
+                plan.target().content(),
+                "");
+        Intent intent = intent(stamp, Intent.Kind.ROLLBACK, target, plan.earlier(), undone.strategy())
                 .with(
                         undone.strategy(),
                         new Intent.Details(
@@ -216,24 +226,28 @@ Intent intent = intent(stamp, Intent.Kind.ROLLBACK, target, plan.earlier(), undo
             return Rollback.find(name, ledger, digits.get()).get(0);
         }
         Optional<String> doubt = doubt(head);
-if (doubt.isPresent()) {
-throw new CommandRefusedException("cannot promote " + name + ": " + doubt.get() + "; to promote a stable version regardless, choose it from 'banyan deployments history' with --version-id");
-}
-return head.intent().assignment();
-}
+        if (doubt.isPresent()) {
+            throw new CommandRefusedException(
+                    "cannot promote " + name + ": " + doubt.get()
+                            + "; to promote a stable version regardless, choose it from 'banyan deployments history' with --version-id");
+        }
+        return head.intent().assignment();
+    }
 
-/** The reason why the current version does not count as tested. */
-private Optional<String> doubt(Generation head) {
-if (head.phase() != Progress.Phase.COMPLETE) {
-return Optional.of(head.phase().isWatched() ? "its rollout has not ended" : "its last rollout has failed");
-}
-if (survey.targets().isEmpty()) {
-return Optional.of("none of its members reports its health to " + self);
-}
-return Optional.of(survey.with(Report.Flag.UNHEALTHY)).filter(members -> !members.isEmpty()).map(members -> "it is unhealthy on " + listed(members));
-}
+    /** The reason why the current version does not count as tested. */
+    private Optional<String> doubt(Generation head) {
+        if (head.phase() != Progress.Phase.COMPLETE) {
+            return Optional.of(head.phase().isWatched() ? "its rollout has not ended" : "its last rollout has failed");
+        }
+        if (survey.targets().isEmpty()) {
+            return Optional.of("none of its members reports its health to " + self);
+        }
+        return Optional.of(survey.with(Report.Flag.UNHEALTHY))
+                .filter(members -> !members.isEmpty())
+                .map(members -> "it is unhealthy on " + listed(members));
+    }
 
-/** Ends the deployment. */
+    /** Ends the deployment. */
     public Generation remove(Stamp stamp, boolean deleteFiles) {
         Generation last = (deleteFiles
                         ? ledger.head().filter(head -> head.intent().kind() != Intent.Kind.PURGE)

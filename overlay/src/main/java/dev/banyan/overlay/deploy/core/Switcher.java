@@ -47,9 +47,9 @@ final class Switcher {
     private @Nullable Goal goal;
 
     /** Whether the service did not work when the current activation began, so that a failed drain must not keep a fix from it. */
-private boolean wasBroken;
+    private boolean wasBroken;
 
-private int retries;
+    private int retries;
     private long retryNanos;
 
     Switcher(long nowNanos, Wiring wiring, Optional<Installed> stored) {
@@ -361,7 +361,7 @@ private int retries;
                         .orElse(""),
                 to.reverts() && installed.isPresent());
         wasBroken = hasOutcome(Installed.Outcome.FAILED) || health.outage().isPresent();
-boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH)
+        boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH)
                 && !adopts
                 && !(next.rollback() && (isDown() || to.head().isImmediate()));
         refused = Optional.empty();

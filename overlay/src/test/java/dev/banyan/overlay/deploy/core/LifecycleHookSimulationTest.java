@@ -1,7 +1,7 @@
 package dev.banyan.overlay.deploy.core;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -109,12 +109,14 @@ class LifecycleHookSimulationTest extends FleetScenario {
         assertAllServe("good1");
     }
 
-@Test
-void aRolloutWhoseMigrationMayBeRunningIsNotSuperseded() {
-startMigration();
-fleet.stop(first);
-await(Progress.Phase.PAUSED);
+    @Test
+    void aRolloutWhoseMigrationMayBeRunningIsNotSuperseded() {
+        startMigration();
+        fleet.stop(first);
+        await(Progress.Phase.PAUSED);
 
-assertThatThrownBy(() -> new Commands("app", fleet.console.name, fleet.console.ledger, fleet.status()).requireDeployable(LIVE, Fleet.batches(1), true)).hasMessageContaining("may still be running on " + first.name);
-}
+        assertThatThrownBy(() -> new Commands("app", fleet.console.name, fleet.console.ledger, fleet.status())
+                        .requireDeployable(LIVE, Fleet.batches(1), true))
+                .hasMessageContaining("may still be running on " + first.name);
+    }
 }

@@ -103,7 +103,8 @@ final class RandomOperator implements DeploymentSimulation.Observer {
     }
 
     private String[] anyLabels() {
-        return new String[] {"stage=" + any(List.of("test", "live", "none")), "zone=" + any(List.of("a", "b", "c", "c"))};
+        return new String[] {"stage=" + any(List.of("test", "live", "none")), "zone=" + any(List.of("a", "b", "c", "c"))
+        };
     }
 
     private String anySelector() {

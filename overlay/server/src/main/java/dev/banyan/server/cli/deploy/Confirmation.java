@@ -1,8 +1,8 @@
 package dev.banyan.server.cli.deploy;
 
-import java.util.Objects;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import java.util.Objects;
 import picocli.CommandLine.Option;
 
 /** Asks the operator before a change that is often a mistake. Scripts are never asked. */
@@ -15,7 +15,7 @@ final class Confirmation {
 
     /** Some CI systems give their jobs a terminal that nobody reads. */
     @SuppressWarnings("SystemConsoleNull") // The launcher has checked the output streams.
-boolean isNeeded(Console console) {
+    boolean isNeeded(Console console) {
         return !yes
                 && console.outIsTerminal()
                 && console.errIsTerminal()

@@ -80,9 +80,11 @@ public final class DeployCommand implements Runnable {
     @Override
     public void run() {
         Optional<ProjectFile> project = projects.find(name);
-if (project.isEmpty()) {
-projects.find(null).ifPresent(other -> console.note("banyan: ignoring " + other.file() + ", which describes " + other.name() + ", not " + name));
-}
+        if (project.isEmpty()) {
+            projects.find(null)
+                    .ifPresent(other -> console.note("banyan: ignoring " + other.file() + ", which describes "
+                            + other.name() + ", not " + name));
+        }
         Path path = path(project.flatMap(ProjectFile::path));
         String deployed =
                 name != null ? name : project.map(ProjectFile::name).orElse(String.valueOf(path.getFileName()));

@@ -227,17 +227,22 @@ public final class DeploymentsCommand implements Runnable {
             @Option(
                             names = "--delete-files",
                             description = "Also delete the name and its versions on the targets. Shared paths remain.")
-                    boolean deleteFiles, @Mixin Confirmation confirmation) {
-if (deleteFiles && confirmation.isNeeded(console)) {
-DeploymentReport report = client().status(deployment);
-confirmation.require(console, "this deletes all versions of " + DeploymentText.title(report) + ", including the running one" + (report.members().isEmpty() ? "" : ", on " + DeploymentText.names(report.members())));
-}
+                    boolean deleteFiles,
+            @Mixin Confirmation confirmation) {
+        if (deleteFiles && confirmation.isNeeded(console)) {
+            DeploymentReport report = client().status(deployment);
+            confirmation.require(
+                    console,
+                    "this deletes all versions of " + DeploymentText.title(report) + ", including the running one"
+                            + (report.members().isEmpty() ? "" : ", on " + DeploymentText.names(report.members())));
+        }
         DeploymentReport removed = client().command(deployment, "remove", Map.of("deleteFiles", deleteFiles));
-String selector = removed.generation().selector();
-if (deleteFiles && !selector.isEmpty()) {
-console.note("banyan: the files are deleted where " + selector + " matches; members that only earlier selectors matched keep theirs");
-}
-show(removed);
+        String selector = removed.generation().selector();
+        if (deleteFiles && !selector.isEmpty()) {
+            console.note("banyan: the files are deleted where " + selector
+                    + " matches; members that only earlier selectors matched keep theirs");
+        }
+        show(removed);
     }
 
     private void show(DeploymentReport report) {

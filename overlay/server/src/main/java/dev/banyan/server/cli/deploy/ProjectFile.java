@@ -1,7 +1,5 @@
 package dev.banyan.server.cli.deploy;
 
-import java.util.Set;
-import java.util.HashSet;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -14,10 +12,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -57,9 +57,9 @@ record ProjectFile(Path file, Config config) {
             "timeout");
 
     /** Adding a pattern must not deploy a file that another one excludes. */
-private static final List<String> CUMULATIVE = List.of("shared", "exclude", "include");
+    private static final List<String> CUMULATIVE = List.of("shared", "exclude", "include");
 
-/** The option that names the file. */
+    /** The option that names the file. */
     static final class Locator {
         @Option(
                 names = "--project",
@@ -170,17 +170,20 @@ private static final List<String> CUMULATIVE = List.of("shared", "exclude", "inc
                             + (given == null ? "; name one with --environment" : ", but not '" + given + "'"));
         }
         Set<String> decided = new HashSet<>();
-for (Config level : List.of(own, common())) {
-parse(level).forEach((key, value) -> {
-OptionSpec option = command.findOption(key);
-if (option != null && CUMULATIVE.contains(key)) {
-option.setValue(Stream.concat(((List<?>) value).stream(), option.<List<?>>getValue().stream()).toList());
-} else if (option != null && decided.add(key) && !command.commandLine().getParseResult().hasMatchedOption(key)) {
-option.setValue(value);
-}
-});
-}
-return environment;
+        for (Config level : List.of(own, common())) {
+            parse(level).forEach((key, value) -> {
+                OptionSpec option = command.findOption(key);
+                if (option != null && CUMULATIVE.contains(key)) {
+                    option.setValue(Stream.concat(((List<?>) value).stream(), option.<List<?>>getValue().stream())
+                            .toList());
+                } else if (option != null
+                        && decided.add(key)
+                        && !command.commandLine().getParseResult().hasMatchedOption(key)) {
+                    option.setValue(value);
+                }
+            });
+        }
+        return environment;
     }
 
     /** Converts the values as the command line would, by option. */

@@ -1,9 +1,9 @@
 package dev.banyan.server.cli.deploy;
 
-import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
@@ -88,14 +88,21 @@ public final class RollbackArguments {
             Optional<String> version,
             Optional<Selector> where) {
         DeploymentClient client = deployments.in(environment);
-        Optional<GenerationLine> head = version.isEmpty() && confirmation.isNeeded(console) ? client.head(name) : Optional.empty();
-if (head.filter(last -> last.action().equals("rollback")).isPresent() && client.status(name).succeeded()) {
-confirmation.require(console, name + " has already been rolled back to version " + DeploymentText.version(head.get().version()) + "; this rollback would undo that version too");
-if (!client.head(name).equals(head)) {
-throw new CommandFailedException("another command has changed " + name + " in the meantime, so nothing was rolled back; check 'banyan deployments'");
-}
-}
-Map<String, Object> fields = new TreeMap<>();
+        Optional<GenerationLine> head =
+                version.isEmpty() && confirmation.isNeeded(console) ? client.head(name) : Optional.empty();
+        if (head.filter(last -> last.action().equals("rollback")).isPresent()
+                && client.status(name).succeeded()) {
+            confirmation.require(
+                    console,
+                    name + " has already been rolled back to version "
+                            + DeploymentText.version(head.get().version())
+                            + "; this rollback would undo that version too");
+            if (!client.head(name).equals(head)) {
+                throw new CommandFailedException("another command has changed " + name
+                        + " in the meantime, so nothing was rolled back; check 'banyan deployments'");
+            }
+        }
+        Map<String, Object> fields = new TreeMap<>();
         version.ifPresent(digits -> fields.put("version", digits));
         where.ifPresent(selector -> fields.put("where", selector.toString()));
         if (now) {

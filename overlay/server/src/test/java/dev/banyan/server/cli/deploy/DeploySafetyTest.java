@@ -134,7 +134,17 @@ class DeploySafetyTest {
         cluster.run("rollback", "shop").fails("name one with --environment");
         cluster.run("deployments", "remove", "shop").fails("name one with --environment");
 
-        assertThat(cluster.run("deployments", "promote", "shop", "--from", "test", "--to", "live", "--min-healthy", "0s").succeeds()
+        assertThat(cluster.run(
+                                "deployments",
+                                "promote",
+                                "shop",
+                                "--from",
+                                "test",
+                                "--to",
+                                "live",
+                                "--min-healthy",
+                                "0s")
+                        .succeeds()
                         .out())
                 .contains("wave 3: activating 1 member", "shop (live): succeeded");
         assertRuns("shop", "2", "2");
@@ -189,7 +199,8 @@ class DeploySafetyTest {
 
         assertRuns("filed", "1", "1");
         assertThat(cluster.received("live-1", "filed/logs")).isSymbolicLink();
-List.of("filed/logs", "filed/cache").forEach(path -> assertThat(cluster.received("test-1", path)).isSymbolicLink());
+        List.of("filed/logs", "filed/cache")
+                .forEach(path -> assertThat(cluster.received("test-1", path)).isSymbolicLink());
     }
 
     @Test
