@@ -31,7 +31,13 @@ public interface SubscriberListener {
     /** Messages up to {@code resume} that were not delivered whole will not be; what follows begins there. */
     void gap(StreamId stream, StreamPosition resume, GapReason reason);
 
-    /** Nothing more of the stream will come, unless it is started again. */
+    /** The subscription may have missed messages for which there will be no gap. It continues. */
+default void interrupted() {}
+
+/** All stored messages have been delivered. */
+default void replayEnded() {}
+
+/** Nothing more of the stream will come, unless it is started again. */
     void ended(StreamId stream, EndCause cause);
 
     /**
