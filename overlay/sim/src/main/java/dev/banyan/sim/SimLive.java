@@ -371,6 +371,7 @@ public final class SimLive {
 
         @Override
         public void subscriptionFailed(LiveEffect.SubscriptionFailed effect) {
+            subscriber(effect.subscription()).ifPresent(SimSubscriber::cut);
             events.add(effect);
         }
 
@@ -435,6 +436,14 @@ public final class SimLive {
         public void demotedHere(LiveEffect.DemotedHere effect) {
             events.add(effect);
         }
+
+        @Override
+        public void subscriptionInterrupted(LiveEffect.SubscriptionInterrupted effect) {
+            subscriber(effect.subscription()).ifPresent(subscriber -> subscriber.interrupted(shell.now()));
+        }
+
+        @Override
+        public void retire(LiveEffect.Retire effect) {}
 
         @Override
         public void refused(LiveEffect.Refused effect) {

@@ -59,6 +59,7 @@ public final class SimSubscriber {
     private final TreeMap<StreamId, Reading> readings = new TreeMap<>();
     private Optional<String> wrong = Optional.empty();
     private long readySinceNanos = -1;
+    private long interruptedNanos = -1;
     private boolean demoted;
     private boolean cut;
     private long takenBytes;
@@ -91,7 +92,7 @@ public final class SimSubscriber {
         return demoted;
     }
 
-    /** Whether its subscription was ended because it was too slow. */
+    /** Whether its subscription has failed, or was ended because it was too slow. */
     public boolean wasCut() {
         return cut;
     }
@@ -108,6 +109,15 @@ public final class SimSubscriber {
 
     void ready(long nowNanos) {
         readySinceNanos = nowNanos;
+    }
+
+    /** When it was last told of an interruption; -1 if never. */
+    public long interruptedNanos() {
+        return interruptedNanos;
+    }
+
+    void interrupted(long nowNanos) {
+        interruptedNanos = nowNanos;
     }
 
     void demoted() {

@@ -79,7 +79,9 @@ final class EffectRunner implements StreamHost {
     public void publisherFailed(LiveEffect.PublisherFailed effect) {
         LocalPublisher publisher = applications.removePublisher(effect.stream());
         if (publisher != null) {
-            logs.discard(effect.stream());
+            if (!publisher.wasAdmitted()) {
+                logs.discard(effect.stream());
+            }
             publisher.fail(effect.reason());
         }
     }
@@ -171,7 +173,19 @@ final class EffectRunner implements StreamHost {
     }
 
     @Override
+    public void subscriptionInterrupted(LiveEffect.SubscriptionInterrupted effect) {
+        applications.withSubscriber(effect.subscription(), SubscriberListener::interrupted);
+    }
+
+    @Override
+    public void retire(LiveEffect.Retire effect) {
+        logs.retire(effect.stream());
+        applications.removePublisher(effect.stream());
+    }
+
+    @Override
     public void refused(LiveEffect.Refused effect) {
+        shell.logRefusal(effect);
         events.accept(effect);
     }
 

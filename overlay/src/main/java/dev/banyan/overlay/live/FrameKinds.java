@@ -26,6 +26,14 @@ final class FrameKinds {
     static final int AWAITED = 17;
     static final int PATTERN_SYNCED = 18;
     static final int PATTERN_REFUSED = 19;
+    static final int HISTORY = 20;
+    static final int RETAINED = 21;
+    static final int FETCH = 22;
+    static final int SUPPLY = 23;
+    static final int UNAVAILABLE = 24;
+    static final int COVERAGE = 25;
+    static final int ABSENT = 26;
+    static final int INTERRUPTED = 27;
 
     /** Flag of a subscriber count: some subscriber blocks its publishers. */
     static final int BLOCKING = 1;
@@ -54,6 +62,6 @@ final class FrameKinds {
 
     /** Whether this version knows the kind. */
     static boolean isKnown(int kind) {
-        return kind <= PATTERN_REFUSED;
+        return kind <= INTERRUPTED;
     }
 }

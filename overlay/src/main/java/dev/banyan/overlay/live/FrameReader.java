@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live;
 
+import dev.banyan.overlay.live.core.RecoveryMessage;
 import static dev.banyan.overlay.live.LiveCodec.NODE_CHARS_MAX;
 import static dev.banyan.overlay.live.LiveCodec.OFFSET_MAX;
 
@@ -78,8 +79,40 @@ final class FrameReader {
             case FrameKinds.RESUMED -> new LiveFrame.Resumed(stream());
             case FrameKinds.DEMOTED -> new LiveFrame.Demoted(alias(), in.flag("demotion"));
             case FrameKinds.LEAVING -> new LiveFrame.Leaving(node());
+            default -> new LiveFrame.Recovery(recovery(kind));
+        };
+    }
+
+    private RecoveryMessage recovery(int kind) throws LiveFormatException {
+        return switch (kind) {
+            case FrameKinds.HISTORY -> history();
+            case FrameKinds.RETAINED -> new RecoveryMessage.Retained(history(), position("end offset of a stream"), endCause(), age());
+            case FrameKinds.FETCH -> new RecoveryMessage.Fetch(stream(), offset("message number"));
+            case FrameKinds.SUPPLY -> new RecoveryMessage.Supply(stream(), alias(), position("first position"), offset("end of the log"));
+            case FrameKinds.UNAVAILABLE -> new RecoveryMessage.Unavailable(stream());
+            case FrameKinds.COVERAGE -> new RecoveryMessage.Coverage(
+                    node(), in.flag("partial coverage"), in.flag("ended root"), offset("number of losses"), age());
+            case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), age(), age());
+            case FrameKinds.INTERRUPTED -> new RecoveryMessage.Interrupted(
+                    in.flag("member scope") ? Optional.of(node()) : Optional.empty(),
+                    in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(),
+                    (int) in.number("number of hops", 0, LiveFrame.Report.HEIGHT_MAX));
             default -> throw new LiveFormatException("unknown topic frame kind " + kind);
         };
+    }
+
+    private RecoveryMessage.History history() throws LiveFormatException {
+        StreamId stream = stream();
+        boolean dated = in.flag("dated history");
+        List<RecoveryMessage.Mark> marks = new ArrayList<>();
+        for (long left = in.number("number of marks", 0, RecoveryMessage.MARKS_MAX); left > 0; left--) {
+            marks.add(new RecoveryMessage.Mark(offset("message number"), age()));
+        }
+        return new RecoveryMessage.History(stream, dated, marks);
+    }
+
+    private long age() throws LiveFormatException {
+        return in.number("age", 0, RecoveryMessage.AGE_NANOS_MAX);
     }
 
     private EndCause endCause() throws LiveFormatException {

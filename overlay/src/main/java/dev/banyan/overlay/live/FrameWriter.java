@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live;
 
+import dev.banyan.overlay.live.core.RecoveryMessage;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
  *
  * @param more the frame is a part of a report, and not the last one
  */
-record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
+record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, RecoveryMessage.Visitor {
     private void flag(boolean on) {
         out.u8(on ? 1 : 0);
     }
@@ -250,5 +251,84 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor {
     public void leaving(LiveFrame.Leaving frame) {
         out.u8(FrameKinds.LEAVING);
         node(frame.node());
+    }
+
+    @Override
+    public void recovery(LiveFrame.Recovery frame) {
+        frame.message().accept(this);
+    }
+
+    private void marks(RecoveryMessage.History history) {
+        stream(history.stream());
+        flag(history.dated());
+        list(history.marks(), mark -> {
+            out.number(mark.number());
+            out.number(mark.ageNanos());
+        });
+    }
+
+    @Override
+    public void history(RecoveryMessage.History message) {
+        out.u8(FrameKinds.HISTORY);
+        marks(message);
+    }
+
+    @Override
+    public void retained(RecoveryMessage.Retained message) {
+        out.u8(FrameKinds.RETAINED);
+        marks(message.history());
+        position(message.last());
+        endCause(message.cause());
+        out.number(message.ageNanos());
+    }
+
+    @Override
+    public void fetch(RecoveryMessage.Fetch message) {
+        out.u8(FrameKinds.FETCH);
+        stream(message.stream());
+        out.number(message.fromNumber());
+    }
+
+    @Override
+    public void supply(RecoveryMessage.Supply message) {
+        out.u8(FrameKinds.SUPPLY);
+        stream(message.stream());
+        out.number(message.alias());
+        position(message.low());
+        out.number(message.until());
+    }
+
+    @Override
+    public void unavailable(RecoveryMessage.Unavailable message) {
+        out.u8(FrameKinds.UNAVAILABLE);
+        stream(message.stream());
+    }
+
+    @Override
+    public void coverage(RecoveryMessage.Coverage message) {
+        out.u8(FrameKinds.COVERAGE);
+        node(message.root());
+        flag(message.partial());
+        flag(message.ended());
+        out.number(message.losses());
+        out.number(message.lossAgeNanos());
+    }
+
+    @Override
+    public void absent(RecoveryMessage.Absent message) {
+        out.u8(FrameKinds.ABSENT);
+        node(message.member());
+        out.number(message.ageNanos());
+        out.number(message.forgottenAgeNanos());
+    }
+
+    @Override
+    public void interrupted(RecoveryMessage.Interrupted message) {
+        out.u8(FrameKinds.INTERRUPTED);
+        flag(message.member().isPresent());
+        message.member().ifPresent(this::node);
+        flag(message.topic().isPresent());
+        message.topic().ifPresent(out::text);
+        out.number(message.hops());
     }
 }

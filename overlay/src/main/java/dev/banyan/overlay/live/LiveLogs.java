@@ -110,6 +110,10 @@ final class LiveLogs {
         latest = null;
     }
 
+    void retire(StreamId stream) {
+        log(stream).bytes.retire();
+    }
+
     void discardAll() {
         received.values().forEach(ByteBuf::release);
         received.clear();

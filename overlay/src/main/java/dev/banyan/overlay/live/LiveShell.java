@@ -1,5 +1,7 @@
 package dev.banyan.overlay.live;
 
+import java.util.Map;
+import java.util.HashMap;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkLoops;
 import dev.banyan.overlay.link.frame.Frame;
@@ -66,6 +68,15 @@ public final class LiveShell implements LiveStreams {
     /** How often full links may be filled in a row for one input, or for all that a turn has gathered, before sockets are looked at. */
     private static final int FILLS_IN_A_ROW = 8;
 
+    private static final long REFUSAL_LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+    /** If the wall clock gains this much on the monotonic clock between two links, the machine was suspended. */
+    private static final long CLOCK_JUMP_MILLIS = 2000;
+
+    /** When a refusal was last logged, by setting. */
+    private final Map<String, Long> refusalsLogged = new HashMap<>();
+
+    private long clockOffsetMillis;
     private final Wiring wiring;
     private final LinkPorts ports;
     private final LiveLogs logs;
@@ -83,6 +94,7 @@ public final class LiveShell implements LiveStreams {
     /** A node without neighbours, publishers and subscriptions. */
     public LiveShell(Wiring wiring) {
         this.wiring = wiring;
+        this.clockOffsetMillis = clockOffsetMillis();
         this.ports = new LinkPorts(
                 new LiveCodec(wiring.allocator(), wiring.controlFrameLimit()),
                 wiring.allocator(),
@@ -172,6 +184,15 @@ public final class LiveShell implements LiveStreams {
         }
     }
 
+    void logRefusal(LiveEffect.Refused refusal) {
+        long now = wiring.nanoClock().getAsLong();
+        Long last = refusalsLogged.get(refusal.setting());
+        if (last == null || now - last >= REFUSAL_LOG_NANOS) {
+            refusalsLogged.put(refusal.setting(), now);
+            LOG.warn("no room for {}; raise banyan.live.{}", refusal.what(), refusal.setting());
+        }
+    }
+
     void failSubscription(long number, String reason) {
         applications.withSubscriber(number, subscriber -> {
             unsubscribe(number);
@@ -184,6 +205,15 @@ public final class LiveShell implements LiveStreams {
     /** The tree link of that number is open: what the streams say on it goes there. */
     public void linkOpened(int number, Link link) {
         ports.open(number, link);
+        long before = clockOffsetMillis;
+        clockOffsetMillis = clockOffsetMillis();
+        if (clockOffsetMillis - before > CLOCK_JUMP_MILLIS && wiring.owner().streamsIfAny() != null) {
+            later(() -> tell(LiveCore::clockJumped));
+        }
+    }
+
+    private long clockOffsetMillis() {
+        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(wiring.nanoClock().getAsLong());
     }
 
     /** The tree link of that number is no more. */

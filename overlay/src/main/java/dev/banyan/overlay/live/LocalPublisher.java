@@ -144,6 +144,11 @@ final class LocalPublisher implements OutgoingStream {
         writeOn();
     }
 
+    /** Whether the core has accepted the stream, and so decides when its log is discarded. */
+    boolean wasAdmitted() {
+        return mayUntil > 0;
+    }
+
     PublisherListener listener() {
         return listener;
     }

@@ -87,6 +87,8 @@ final class StreamLog {
     /** The buffer of the latest small copy. This log holds a reference, so a count of 1 means that its reader has released it. */
     private @Nullable ByteBuf reusable;
 
+    private boolean retired;
+
     StreamLog(ByteBufAllocator allocator, long begin) {
         this.allocator = allocator;
         this.end = begin;
@@ -248,7 +250,16 @@ final class StreamLog {
         return copy;
     }
 
+    /** The log will rarely be read again, so it keeps no buffer for copies. */
+    void retire() {
+        retired = true;
+        reusable = null;
+    }
+
     private ByteBuf smallBuffer(int bytes) {
+        if (retired) {
+            return Unpooled.wrappedBuffer(new byte[bytes]).clear();
+        }
         ByteBuf buffer = reusable;
         if (buffer == null || buffer.refCnt() > 1 || buffer.capacity() < bytes) {
             // The previous one is not pooled, so the garbage collector frees it.

@@ -27,7 +27,6 @@ final class CountingTopic implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long EVERY_MILLIS = 20;
 
-    private final String name;
     private final String path;
     private final AtomicInteger published = new AtomicInteger();
     private final Map<NodeProcess, List<String>> heard = new HashMap<>();
@@ -38,8 +37,7 @@ final class CountingTopic implements AutoCloseable {
 
     @SuppressWarnings("FutureReturnValueIgnored") // If publishing stops, assertUnbroken() times out.
     CountingTopic(NodeProcess publisher) throws IOException {
-        name = "count-of-" + publisher.name;
-        path = "/v1/topics/" + name;
+        path = "/v1/topics/count-of-" + publisher.name;
         socket = publisher.socket(path + "/publish");
         counter.scheduleWithFixedDelay(this::publish, 0, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     }
@@ -47,14 +45,6 @@ final class CountingTopic implements AutoCloseable {
     private void publish() {
         socket.sendBinary(UTF_8.encode(Integer.toString(published.incrementAndGet())), true)
                 .join();
-    }
-
-    /** Waits until the root knows the publisher. A restarted root takes one that it learns of after a subscription for new, and replays it. */
-    void awaitPublisherAt(NodeProcess root) {
-        await(root.name + " knows the publisher")
-                .until(() -> root.get("/v1/topics").findParents("topic").stream()
-                        .anyMatch(use -> use.path("topic").asText().equals(name)
-                                && use.path("publishers").asInt() > 0));
     }
 
     /** Subscribes behind the last message that was heard at this node. */

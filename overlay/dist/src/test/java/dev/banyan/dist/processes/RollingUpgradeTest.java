@@ -270,7 +270,6 @@ class RollingUpgradeTest {
                                         .at("/place/subtreeMembers")
                                         .asInt()
                                 == NODES - 1);
-                topic.awaitPublisherAt(fleet.node("n1"));
                 topic.subscribeAt(node);
                 topic.assertUnbroken();
                 node.awaitTransfer(

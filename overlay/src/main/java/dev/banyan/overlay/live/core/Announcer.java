@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -22,6 +23,7 @@ final class Announcer {
             return;
         }
         channel.ignored = false;
+        tellHistory(stream, link);
         link.name(channel);
         channel.toldHave = shown(stream);
         state.send(
@@ -58,6 +60,31 @@ final class Announcer {
             boolean spokenOf = known != null && known.peerAlias > 0;
             if (link == state.parent || spokenOf || stream.topic.isWantedThrough(link.number)) {
                 introduce(stream, link);
+            }
+        }
+    }
+
+    void tellHistory(StreamState stream, PeerLink link) {
+        state.send(link, stream.history(state.nowNanos));
+    }
+
+    /** Tells a neighbour of an archived stream. */
+    void offer(StreamState stream, PeerLink link) {
+        if (stream.end > 0) {
+            state.send(
+                    link,
+                    new RecoveryMessage.Retained(
+                            stream.history(state.nowNanos), stream.lastOfAll, stream.endCause, state.age(stream.retiredNanos)));
+        }
+    }
+
+    /** Tells the parent, and the children that want its topic. */
+    void offerToNeighbours(StreamState stream, @Nullable PeerLink except) {
+        List<TopicState> wanted = state.patterns.covering(stream.id.topic());
+        for (PeerLink link : state.links.values()) {
+            if (link != except
+                    && (link == state.parent || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number)))) {
+                offer(stream, link);
             }
         }
     }

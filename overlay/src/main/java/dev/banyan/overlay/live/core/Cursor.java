@@ -23,6 +23,9 @@ final class Cursor {
     /** The standstill of the stream in which it was told last that all wait for it. */
     long blockTold;
 
+    /** What its archived stream adds to the backlog of its subscription. */
+    long backlogBytes;
+
     /** It stands in the outlet's line. */
     boolean queued;
 

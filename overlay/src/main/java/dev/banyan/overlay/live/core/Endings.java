@@ -8,9 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** How streams end: at the same byte everywhere, and what is remembered of them. */
 final class Endings {
-    /** @param have what this node had of it */
-    private record Tombstone(StreamPosition have, StreamPosition last, EndCause cause, long sinceNanos) {}
-
     private final LiveState state;
     private final LiveReports reports;
     private final Receipts receipts;
@@ -18,10 +15,10 @@ final class Endings {
     private final Announcer announcer;
     /** At the root: streams without a publisher that have not been ended, and since when. */
     private final TreeMap<StreamId, Long> missedSince = new TreeMap<>();
-    /** In the order of their deaths. */
-    private final LinkedHashMap<StreamId, Tombstone> tombstones = new LinkedHashMap<>();
+    private final Fetches fetches;
 
-    Endings(LiveState state, LiveReports reports, Receipts receipts, Subscribers subscribers, Announcer announcer) {
+    Endings(LiveState state, LiveReports reports, Receipts receipts, Subscribers subscribers, Announcer announcer, Fetches fetches) {
+        this.fetches = fetches;
         this.state = state;
         this.reports = reports;
         this.receipts = receipts;
@@ -61,7 +58,7 @@ final class Endings {
             }
             if (isMore) {
                 // Who has read up to the end that was told first has not read all.
-                subscribers.resumed(stream);
+                subscribers.streamBegan(stream);
             }
         } else if (from.isChild()) {
             state.send(from, new LiveFrame.Resumed(stream.id));
@@ -79,9 +76,9 @@ final class Endings {
     }
 
     private void end(StreamState stream, StreamPosition last, EndCause cause, @Nullable PeerLink from) {
-        stream.end = last.offset();
-        stream.lastOfAll = last;
-        stream.endCause = cause;
+        stream.endAt(last, cause);
+        stream.timeline.reached(last.number(), state.nowNanos);
+        stream.channels.forEach(reports::excludeIfIgnoring);
         state.touch(stream);
         for (Channel channel : stream.channels) {
             // A child for which the stream is over may have taken what it was told of it meanwhile for the return of
@@ -143,7 +140,7 @@ final class Endings {
         stream.forgetting = false;
         state.touch(stream);
         state.emit(new LiveEffect.StreamResumed(stream.id));
-        subscribers.resumed(stream);
+        subscribers.streamBegan(stream);
         stream.forEachChildTold(child -> state.send(child, new LiveFrame.Resumed(stream.id)));
         stream.goesOn();
         announcer.introduceToNeighbours(stream);
@@ -190,6 +187,9 @@ final class Endings {
         }
         boolean isClosedBelow = stream.endCause == EndCause.CLOSED && stream.isPublishedBelow();
         if (order.cause() != EndCause.LOST || !isClosedBelow) {
+            if (stream.endCause == EndCause.CLOSED && order.cause() == EndCause.LOST && stream.held) {
+                stream.closedForSerial = state.subscriptionSerial;
+            }
             stream.endCause = order.cause();
             forget(stream);
         }
@@ -210,26 +210,21 @@ final class Endings {
     boolean isOver(StreamState stream) {
         return stream.forgetting
                 && stream.ahead == null
-                && stream.subscribers.isEmpty()
-                && ((stream.isComplete() && !stream.appending) || !stream.held)
-                && nobodyIsTaking(stream);
+                && (!stream.held || (!stream.appending && (stream.isComplete() || !stream.isAnybodyAhead())))
+                && nobodyIsTaking(stream)
+                && subscribers.releaseToArchive(stream);
     }
 
     private static boolean nobodyIsTaking(StreamState stream) {
         for (Channel channel : stream.channels) {
-            if (channel.out.open && channel.out.offset < stream.end) {
+            if (channel.out.open && channel.out.offset < Math.min(stream.end, stream.have)) {
                 return false;
             }
         }
         return true;
     }
 
-    /** All that count have the stream, this node has not, and nobody has more to give: the rest is lost to it. */
-    boolean isLostHere(StreamState stream) {
-        return stream.forgetting && stream.held && !stream.isComplete() && !stream.isAnybodyAhead();
-    }
-
-    /** The stream is over: only a tombstone remains. */
+    /** The stream is over: it moves to the archive, which also looks for what this node lacks of it. */
     void bury(StreamState stream) {
         state.streams.remove(stream.id);
         missedSince.remove(stream.id);
@@ -249,61 +244,107 @@ final class Endings {
                 // here.
                 state.send(channel.link, new LiveFrame.Ignored(channel.peerAlias));
             }
-            channel.link.forget(stream);
+            channel.link.forget(channel);
         }
         reports.forget(stream);
         receipts.forget(stream.id);
         if (stream.held) {
             state.memory.ended(stream);
-            state.emit(new LiveEffect.Discard(stream.id));
+            state.emit(new LiveEffect.Retire(stream.id));
         }
-        tombstones.put(stream.id, new Tombstone(stream.last, stream.lastOfAll, stream.endCause, state.nowNanos));
-        if (tombstones.size() > state.settings.tombstoneLimit()) {
-            tombstones.remove(tombstones.keySet().iterator().next());
+        stream.upstream = null;
+        stream.limit = stream.have;
+        boolean hasMore = stream.lastKnown().offset() > stream.end;
+        if (hasMore) {
+            stream.endAt(stream.lastKnown(), stream.endCause);
+        }
+        state.archive.add(stream, 0);
+        if (!stream.held || hasMore) {
+            subscribers.owe(stream);
+        }
+        announcer.offerToNeighbours(stream, null);
+    }
+
+    /** A neighbour has a stream in its archive. */
+    void retainedTold(PeerLink from, RecoveryMessage.Retained retained) {
+        StreamId id = retained.history().stream();
+        StreamState known = state.stream(id);
+        if (known != null && known.local && !known.retired) {
+            return;
+        }
+        StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
+        stream.timeline.merge(retained.history(), state.nowNanos);
+        stream.sources.removeIf(link -> !state.links.containsKey(link));
+        if (from.isChild() && !stream.sources.contains(from.number)) {
+            stream.sources.add(from.number);
+        }
+        LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
+        if (known != null && !known.retired) {
+            stream.heardOf(retained.last());
+            if (retained.cause() == EndCause.CLOSED) {
+                told(from, end);
+            }
+            return;
+        }
+        if (stream.search != null) {
+            stream.search.tried.remove(from);
+            state.touch(stream);
+        }
+        if (known == null || isNews(stream, end)) {
+            stream.endAt(retained.last(), retained.cause());
+            state.archive.add(stream, retained.ageNanos());
+            subscribers.owe(stream);
+            announcer.offerToNeighbours(stream, from);
         }
     }
 
-    /**
-     * Takes back that a lost stream is over.
-     *
-     * @param lives its publisher is where it is told from, or the parent speaks of it as living
-     * @return where it had come to; null if it was not dead
-     */
-    @Nullable
-    StreamPosition revive(StreamId id, boolean lives) {
-        Tombstone tombstone = tombstones.get(id);
-        if (tombstone == null || tombstone.cause() != EndCause.LOST || !lives) {
-            return null;
+    private StreamState newStream(StreamId id, TopicState topic) {
+        StreamState stream = new StreamState(id, topic, false);
+        if (state.archive.mayHaveDropped(id)) {
+            stream.doubtfulForSerial = state.subscriptionSerial;
         }
-        tombstones.remove(id);
-        return tombstone.have();
+        return stream;
+    }
+
+    /** Whether an announcement is of a stream that is over. One that was lost returns if it {@code lives}. */
+    boolean staysDead(StreamId id, boolean lives) {
+        StreamState stream = state.archive.get(id);
+        return stream != null && (stream.endCause != EndCause.LOST || !lives);
+    }
+
+    /** Moves a lost stream back into the stream table, with its log if there is memory for it. */
+    void revive(StreamState stream, TopicState topic) {
+        fetches.cancel(stream);
+        if (!stream.pinned && !state.archive.hasRoomFor(stream, stream.have - stream.stored)) {
+            state.archive.discard(stream);
+        }
+        state.archive.remove(stream);
+        stream.reopen(topic);
+        state.add(stream);
+        if (stream.held) {
+            state.memory.began();
+            state.memory.update(stream);
+            subscribers.streamBegan(stream);
+        }
     }
 
     boolean isDead(StreamId id) {
-        return tombstones.containsKey(id);
+        return state.archive.get(id) != null;
     }
 
     /** Tells a neighbour that speaks of a stream that is dead here. */
     void answerForTheDead(PeerLink link, StreamId id) {
-        Tombstone tombstone = tombstones.get(id);
-        if (tombstone != null) {
-            state.send(link, new LiveFrame.Ended(id, tombstone.last(), tombstone.cause()));
+        StreamState stream = state.archive.get(id);
+        if (stream != null) {
+            state.send(link, new LiveFrame.Ended(id, stream.lastOfAll, stream.endCause));
             if (link.isChild()) {
-                state.send(link, new LiveFrame.Forget(id, tombstone.cause()));
+                state.send(link, new LiveFrame.Forget(id, stream.endCause));
             }
         }
     }
 
-    /** Forgets tombstones that are older than they need be. */
+    /** Keeps the archive within its limits. */
     void tick() {
-        long keep = state.settings.tombstoneKeep().toNanos();
-        while (!tombstones.isEmpty()) {
-            Map.Entry<StreamId, Tombstone> oldest =
-                    tombstones.entrySet().iterator().next();
-            if (state.nowNanos - oldest.getValue().sinceNanos() < keep) {
-                return;
-            }
-            tombstones.remove(oldest.getKey());
-        }
+        state.archive.trim(stream -> fetches.cancel(stream).forEach(subscription -> subscription.interrupt(state)));
     }
 }

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Optional;
+import java.util.LinkedHashSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -9,6 +11,14 @@ import java.util.TreeMap;
 /** Which topics are wanted through which link, so that streams go only where somebody takes them. */
 final class Interests {
     private static final int WISHES_PER_FRAME = 64;
+
+    /** The largest topic limit that a neighbour can have. */
+    private static final int REFUSED_TOPICS_MAX = 100_000;
+
+    /** The topics that this node receives on behalf of members that are cut off. */
+    private final LinkedHashSet<TopicState> kept = new LinkedHashSet<>();
+
+    private boolean anyRefused;
 
     private final LiveState state;
     private final Announcer announcer;
@@ -21,7 +31,8 @@ final class Interests {
     }
 
     /** A child's report says how many want the topic below it. */
-    void childWants(PeerLink child, SubscriberCount audience) {
+    void childWants(PeerLink child, SubscriberCount audience, boolean anybodyMissing) {
+        boolean wasRefused = child.refusedTopics.remove(audience.topic()) != null;
         boolean wanted = audience.members() > 0;
         TopicState topic = wanted ? state.topic(audience.topic()) : state.topics.get(audience.topic());
         if (topic == null) {
@@ -34,16 +45,83 @@ final class Interests {
                 // There is nothing to tell for want of room, but a wish cannot be taken back, and made anew, before it
                 // is answered.
                 state.send(child, new LiveFrame.TopicSynced(audience.topic()));
+                retryLater(child, audience);
+                if (!wasRefused) {
+                    interrupt(child, audience.topic());
+                }
             }
             return;
         }
         if (wanted) {
-            topic.children.put(child.number, audience);
+            if (topic.children.put(child.number, audience) == null) {
+                offerArchive(topic, child);
+            }
+            if (wasRefused) {
+                interrupt(child, topic.name);
+            }
         } else {
+            if (state.root && anybodyMissing) {
+                keep(topic);
+            }
             topic.children.remove(child.number);
             child.synced.remove(topic.name);
         }
         changed(topic);
+    }
+
+    private void offerArchive(TopicState topic, PeerLink child) {
+        for (StreamState stream : state.archive.offered()) {
+            if (topic.covers(stream.id.topic())) {
+                announcer.offer(stream, child);
+            }
+        }
+    }
+
+    private void interrupt(PeerLink child, String topic) {
+        state.send(child, new RecoveryMessage.Interrupted(Optional.empty(), Optional.of(topic), LiveFrame.Report.HEIGHT_MAX));
+    }
+
+    private void retryLater(PeerLink link, SubscriberCount audience) {
+        if (link.refusedTopics.size() < REFUSED_TOPICS_MAX) {
+            link.refusedTopics.put(audience.topic(), audience);
+            anyRefused = true;
+        }
+    }
+
+    private void keep(TopicState topic) {
+        topic.kept = true;
+        kept.add(topic);
+    }
+
+    /** Drops the topics that were kept for absent members once these are back, and admits refused topics if there is room. */
+    void tick() {
+        if (!kept.isEmpty() && !state.partial) {
+            for (TopicState topic : kept) {
+                topic.kept = false;
+                changed(topic);
+            }
+            kept.clear();
+        }
+        if (anyRefused && hasRoom()) {
+            anyRefused = false;
+            state.links.values().forEach(this::admitRefused);
+        }
+    }
+
+    private boolean hasRoom() {
+        return state.topics.size() < state.settings.topicLimit();
+    }
+
+    private void admitRefused(PeerLink link) {
+        for (SubscriberCount audience : List.copyOf(link.refusedTopics.values())) {
+            if (!hasRoom() && !state.topics.containsKey(audience.topic())) {
+                anyRefused = true;
+            } else if (link.isChild()) {
+                childWants(link, audience, false);
+            } else {
+                parentWants(link, List.of(new TopicInterest(audience.topic(), true)));
+            }
+        }
     }
 
     private void changed(TopicState topic) {
@@ -83,7 +161,11 @@ final class Interests {
     void parentWants(PeerLink parent, List<TopicInterest> wishes) {
         for (TopicInterest wish : wishes) {
             TopicState topic = wish.wanted() ? state.topic(wish.topic()) : state.topics.get(wish.topic());
+            parent.refusedTopics.remove(wish.topic());
             if (topic == null) {
+                if (wish.wanted()) {
+                    retryLater(parent, new SubscriberCount(wish.topic(), 1, false));
+                }
                 continue;
             }
             if (wish.wanted()) {
@@ -104,6 +186,10 @@ final class Interests {
     void linkClosed(PeerLink link) {
         for (TopicState topic : state.topics.values()) {
             if (topic.isWantedThrough(link.number)) {
+                boolean byName = topic.children.containsKey(link.number) || topic.parents.contains(link.number);
+                if (byName && (state.root || !link.isChild())) {
+                    keep(topic);
+                }
                 topic.children.remove(link.number);
                 topic.parents.remove(link.number);
                 changed(topic);
@@ -176,6 +262,9 @@ final class Interests {
             }
         }
         if (topic.synced && topic.children.containsKey(link.number) && link.synced.add(topic.name)) {
+            for (TopicState covered : topic.covered()) {
+                covered.streams.values().forEach(stream -> announcer.tellHistory(stream, link));
+            }
             TopicFilter pattern = topic.filter;
             state.send(
                     link,

@@ -30,6 +30,13 @@ public final class LiveCore {
     private final SlowWatch slowWatch;
     private final Neighbours neighbours;
     private final LiveFrames frames;
+    private final Fetches fetches;
+    private final Absences absences;
+
+    /** Until then, subscribers may still ask for what this node published while it was the root of another tree. */
+    private long handOverNanos = Long.MAX_VALUE;
+
+    private boolean publishedAsRoot;
     /** An input has come since everything was put in order. */
     private boolean unsettled;
 
@@ -47,17 +54,19 @@ public final class LiveCore {
         this.reports = new LiveReports(state, roster, announcer);
         this.slowWatch = new SlowWatch(state, reports);
         this.retention = new Retention(state, slowWatch);
-        this.subscribers = new Subscribers(state);
+        this.subscribers = new Subscribers(state, reports);
+        this.fetches = new Fetches(state, subscribers, retention);
+        this.absences = new Absences(state, roster, fetches);
         this.upstreams = new Upstreams(state, retention, subscribers);
         this.interests = new Interests(state, announcer, subscribers);
         this.receipts = new Receipts(state);
-        this.endings = new Endings(state, reports, receipts, subscribers, announcer);
-        this.rootDuty = new LiveRootDuty(state, roster, reports, announcer, endings, receipts);
+        this.endings = new Endings(state, reports, receipts, subscribers, announcer, fetches);
+        this.rootDuty = new LiveRootDuty(state, roster, reports, announcer, endings, receipts, absences);
         this.neighbours = new Neighbours(state, interests, upstreams, roster, reports, rootDuty);
         this.frames = new LiveFrames(
                 state,
                 new LiveFrames.Parts(
-                        neighbours, interests, reports, rootDuty, receipts, endings, announcer, upstreams));
+                        neighbours, interests, reports, rootDuty, receipts, endings, announcer, upstreams, fetches, absences));
     }
 
     // ---- links
@@ -75,6 +84,10 @@ public final class LiveCore {
     public List<LiveEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean older) {
         begin(nowNanos);
         neighbours.opened(link, peer, role, older);
+        if (role == LinkRole.PARENT && publishedAsRoot) {
+            publishedAsRoot = false;
+            handOverNanos = nowNanos + state.settings.endSettle().toNanos();
+        }
         return finish();
     }
 
@@ -85,7 +98,12 @@ public final class LiveCore {
      */
     public List<LiveEffect> linkClosed(long nowNanos, int link, boolean processGone) {
         begin(nowNanos);
+        PeerLink closing = state.links.get(link);
+        if (closing != null) {
+            absences.linkClosing(closing, processGone);
+        }
         neighbours.closed(link, processGone);
+        fetches.retryAll();
         return finish();
     }
 
@@ -140,7 +158,7 @@ public final class LiveCore {
      */
     public List<LiveEffect> appended(long nowNanos, StreamId id, StreamPosition last, long nextEnd) {
         state.nowNanos = nowNanos;
-        StreamState stream = state.streams.get(id);
+        StreamState stream = state.stream(id);
         // What came before the log began anew says nothing about it.
         if (stream != null && stream.appending) {
             stream.appended(last, nextEnd, retention.markStepBytes());
@@ -157,6 +175,7 @@ public final class LiveCore {
         begin(nowNanos);
         if (self != state.root) {
             state.root = self;
+            absences.rootChanged();
             if (self) {
                 interests.becameRoot();
                 rootDuty.began();
@@ -171,6 +190,7 @@ public final class LiveCore {
         for (StreamState stream : List.copyOf(state.streams.values())) {
             endings.closed(stream);
         }
+        absences.leave();
         if (state.parent != null) {
             state.send(state.parent, new LiveFrame.Leaving(state.self));
         }
@@ -182,14 +202,16 @@ public final class LiveCore {
     /** The application opens a publisher; answered by {@link LiveEffect.PublisherMay} or {@link LiveEffect.PublisherFailed}. */
     public List<LiveEffect> publisherOpened(long nowNanos, StreamId id) {
         begin(nowNanos);
-        StreamState stream = state.newStream(id, true);
-        if (stream == null) {
+        TopicState topic = state.admit(id, true);
+        if (topic == null) {
             state.emit(new LiveEffect.PublisherFailed(
                     id, "this node has reached its stream limit (banyan.live.stream-limit)"));
         } else {
+            StreamState stream = new StreamState(id, topic, true);
+            state.add(stream);
             stream.restart(StreamPosition.START);
             state.memory.began();
-            subscribers.streamBegan(stream, StreamPosition.START);
+            subscribers.streamBegan(stream);
             announcer.introduceToNeighbours(stream);
             state.touch(stream);
         }
@@ -268,6 +290,13 @@ public final class LiveCore {
 
     // ---- time
 
+    /** The monotonic clock has stood still, as in a suspended machine, so the ages of messages are unreliable. */
+    public List<LiveEffect> clockJumped(long nowNanos) {
+        begin(nowNanos);
+        absences.interruptSubtree();
+        return finish();
+    }
+
     /** The moment of {@link #nextWakeNanos} has come, or an earlier one. */
     public List<LiveEffect> tick(long nowNanos) {
         begin(nowNanos);
@@ -295,6 +324,8 @@ public final class LiveCore {
     /** When the core wants a {@link #tick} at the latest; {@link Long#MAX_VALUE}: only with the next input. */
     public long nextWakeNanos() {
         long next = Math.min(announcer.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootDuty.nextWakeNanos()));
+        next = Math.min(next, Math.min(state.archive.nextWakeNanos(), fetches.nextWakeNanos()));
+        next = Math.min(next, Math.min(absences.nextWakeNanos(), Math.min(roster.nextMoveNanos(), handOverNanos)));
         return Math.min(Math.min(next, state.timedNanos), state.memory.nextWakeNanos());
     }
 
@@ -348,7 +379,7 @@ public final class LiveCore {
                 return false;
             }
         }
-        return true;
+        return handOverNanos == Long.MAX_VALUE && !fetches.isSupplyingOwn();
     }
 
     /** Brings everything in order that the inputs have touched. */
@@ -357,17 +388,29 @@ public final class LiveCore {
             return;
         }
         unsettled = false;
+        if (state.nowNanos >= handOverNanos) {
+            handOverNanos = Long.MAX_VALUE;
+        }
+        roster.expireMoves();
+        fetches.tick();
+        absences.tick();
+        interests.tick();
         timers();
         shareMemory();
         tellOfTopics();
         settleTouched();
         tellOfTopics();
-        endings.tick();
         rootDuty.tick();
+        absences.tick();
         reports.tick();
         settleTouched();
         // The root may just have forgotten a topic's last stream, and no further input may come.
-        tellOfTopics();
+        do {
+            tellOfTopics();
+            settleTouched();
+            endings.tick();
+            interests.tick();
+        } while (state.isAnythingTouched() || !state.touchedTopics.isEmpty());
         announcer.flush();
     }
 
@@ -378,6 +421,7 @@ public final class LiveCore {
                 settle(stream);
             }
             pump();
+            subscribers.catchUp();
         }
     }
 
@@ -412,21 +456,19 @@ public final class LiveCore {
     }
 
     private void settle(StreamState stream) {
+        if (stream.retired) {
+            fetches.settle(stream);
+            return;
+        }
+        stream.timeline.reached(stream.last.number(), state.nowNanos);
         dropIfUnwanted(stream);
         upstreams.reconsider(stream);
-        if (endings.isLostHere(stream)) {
-            upstreams.abandonTheRest(stream);
-        }
         retention.update(stream);
-        for (Channel channel : stream.channels) {
-            channel.link.offer(state, channel.out);
-        }
-        for (Cursor subscriber : stream.subscribers) {
-            subscriber.outlet.offer(state, subscriber);
-        }
+        stream.offerToReaders(state);
         announcer.changed(stream);
         subscribers.endWhoIsDone(stream);
         if (endings.isOver(stream)) {
+            publishedAsRoot |= stream.local && state.root;
             endings.bury(stream);
             state.timed.remove(stream);
             return;

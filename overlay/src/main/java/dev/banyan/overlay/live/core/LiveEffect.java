@@ -251,6 +251,22 @@ public sealed interface LiveEffect {
         }
     }
 
+    /** The subscription may have missed messages for which there will be no gap. It continues. */
+    record SubscriptionInterrupted(long subscription) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.subscriptionInterrupted(this);
+        }
+    }
+
+    /** The stream has left the stream table. Its log stays until {@link Discard}. */
+    record Retire(StreamId stream) implements LiveEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.retire(this);
+        }
+    }
+
     /** One method per kind. */
     interface Visitor {
         void sendFrame(SendFrame effect);
@@ -302,5 +318,9 @@ public sealed interface LiveEffect {
         void refused(Refused effect);
 
         void failLink(FailLink effect);
+
+        void subscriptionInterrupted(SubscriptionInterrupted effect);
+
+        void retire(Retire effect);
     }
 }

@@ -281,6 +281,14 @@ public sealed interface LiveFrame {
         }
     }
 
+    /** Carries a message of the recovery protocol. */
+    record Recovery(RecoveryMessage message) implements LiveFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.recovery(this);
+        }
+    }
+
     /** One method per kind. */
     interface Visitor {
         void streamAnnounced(StreamAnnounced frame);
@@ -320,5 +328,7 @@ public sealed interface LiveFrame {
         void demoted(Demoted frame);
 
         void leaving(Leaving frame);
+
+        void recovery(Recovery frame);
     }
 }

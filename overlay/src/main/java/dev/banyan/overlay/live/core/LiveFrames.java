@@ -14,7 +14,9 @@ final class LiveFrames {
             Receipts receipts,
             Endings endings,
             Announcer announcer,
-            Upstreams upstreams) {}
+            Upstreams upstreams,
+            Fetches fetches,
+            Absences absences) {}
 
     private final LiveState state;
     private final Parts parts;
@@ -112,13 +114,19 @@ final class LiveFrames {
                                 "stream " + frame.stream() + " was announced with the invalid alias " + frame.alias());
                 return;
             }
-            StreamState stream = known(frame);
+            boolean dead = parts.endings().staysDead(frame.stream(), !link.isChild() || frame.publisherBelow());
+            StreamState stream = dead ? null : known(frame);
             if (stream == null) {
                 link.ignoreNextAlias();
                 state.send(link, new LiveFrame.Ignored(frame.alias()));
-                parts.endings().answerForTheDead(link, frame.stream());
+                if (dead) {
+                    parts.endings().answerForTheDead(link, frame.stream());
+                } else if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
+                    link.refusedStreams.add(frame.stream());
+                }
                 return;
             }
+            link.refusedStreams.remove(stream.id);
             Channel channel = link.channel(stream);
             link.named(channel);
             channel.insisted = false;
@@ -139,16 +147,21 @@ final class LiveFrames {
             if (known != null) {
                 return known;
             }
-            StreamPosition revivedAt =
-                    parts.endings().revive(frame.stream(), !link.isChild() || frame.publisherBelow());
-            if (revivedAt == null && parts.endings().isDead(frame.stream())) {
+            TopicState topic = state.admit(frame.stream(), link.isChild());
+            if (topic == null) {
                 return null;
             }
-            StreamState stream = state.newStream(frame.stream(), false);
-            if (stream != null) {
-                stream.revivedAt = revivedAt;
-                stream.inherited =
-                        state.root && !state.hasHeardOfStreams && frame.last().number() > 0;
+            StreamState archived = state.archive.get(frame.stream());
+            StreamState stream = archived == null ? new StreamState(frame.stream(), topic, false) : archived;
+            RecoveryMessage.History history = link.history;
+            if (history != null && history.stream().equals(stream.id)) {
+                stream.timeline.merge(history, state.nowNanos);
+            }
+            if (archived == null) {
+                stream.inherited = state.root && !state.hasHeardOfStreams && frame.last().number() > 0;
+                state.add(stream);
+            } else {
+                parts.endings().revive(stream, topic);
             }
             return stream;
         }
@@ -236,6 +249,9 @@ final class LiveFrames {
             if (channel != null) {
                 channel.out.close();
                 state.touch(channel.stream);
+                if (channel.stream.retired) {
+                    link.forget(channel);
+                }
             }
         }
 
@@ -250,6 +266,7 @@ final class LiveFrames {
         public void topicSynced(LiveFrame.TopicSynced frame) {
             if (isFrom(false, "synchronization marker for topic " + frame.topic())) {
                 parts.reports().answered(link, frame.topic());
+                parts.absences().synced(link);
             }
         }
 
@@ -259,6 +276,7 @@ final class LiveFrames {
                     false,
                     "synchronization marker for pattern " + frame.pattern().text())) {
                 parts.reports().answered(link, frame.pattern().key());
+                parts.absences().synced(link);
             }
         }
 
@@ -273,6 +291,7 @@ final class LiveFrames {
         @Override
         public void report(LiveFrame.Report frame) {
             if (isFrom(true, "report")) {
+                parts.absences().reporting(link, frame);
                 parts.reports().apply(link, frame, parts.interests());
             }
         }
@@ -309,6 +328,7 @@ final class LiveFrames {
         public void struck(LiveFrame.Evicted frame) {
             if (isFrom(false, "list of evicted members")) {
                 parts.rootDuty().departed(frame.departed());
+                parts.absences().evicted(frame.departed());
             }
         }
 
@@ -333,7 +353,7 @@ final class LiveFrames {
         @Override
         public void ignored(LiveFrame.Ignored frame) {
             Channel channel = link.byOwnAlias(frame.alias());
-            if (channel != null) {
+            if (channel != null && !channel.stream.retired) {
                 StreamState stream = channel.stream;
                 link.unname(channel);
                 // The peer may hold for lost what goes on, so it is told once more. A second refusal means that it has
@@ -347,6 +367,7 @@ final class LiveFrames {
                 channel.out.close();
                 parts.upstreams().gaveUp(channel);
                 parts.announcer().introduce(stream, link);
+                parts.reports().excludeIfIgnoring(channel);
                 state.touch(stream);
             }
         }
@@ -367,6 +388,15 @@ final class LiveFrames {
             if (channel != null && frame.on()) {
                 state.emit(new LiveEffect.DemotedHere(link.peer, channel.stream.id));
             }
+        }
+
+        @Override
+        public void recovery(LiveFrame.Recovery frame) {
+            if (!link.recovers) {
+                link.recovers = true;
+                parts.fetches().retryAll();
+            }
+            frame.message().accept(new RecoveryReader(state, parts, link));
         }
 
         @Override

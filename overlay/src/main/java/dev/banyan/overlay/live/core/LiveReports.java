@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Objects;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -59,6 +60,9 @@ final class LiveReports {
     /** Over a new link to a parent everything is news. */
     void beginAnew() {
         links++;
+        state.involved |= toldAtAll;
+        PeerLink parent = Objects.requireNonNull(state.parent);
+        state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
         toldAtAll = false;
         roster.reportAllAnew();
         audiencesTold.clear();
@@ -127,6 +131,21 @@ final class LiveReports {
         roster.coveredBy(child.link.peer).forEach(member -> demoted(member, child.stream));
     }
 
+    /** A child that ignores a closed stream is not waited for, so receipts must not count the members below it. */
+    void excludeIfIgnoring(Channel channel) {
+        StreamState stream = channel.stream;
+        if (channel.ignored
+                && !channel.excluded
+                && channel.link.isChild()
+                && stream.isEnded()
+                && stream.endCause == EndCause.CLOSED
+                && !stream.forgetting
+                && stream.topic.isWantedThrough(channel.link.number)) {
+            channel.excluded = true;
+            excluded(channel);
+        }
+    }
+
     /** That member may lack what was published before. */
     void demoted(NodeId member, StreamState stream) {
         departed(new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED));
@@ -159,16 +178,17 @@ final class LiveReports {
 
     /** A child's report: the facts, before anything is derived from them. */
     void apply(PeerLink child, LiveFrame.Report report, Interests interests) {
-        state.hasHeardOfStreams = true;
         child.height = report.height();
+        roster.watchMoves(child.peer, report.memberRecords());
         roster.apply(child.peer, report.memberRecords());
-        report.topics().forEach(audience -> interests.childWants(child, audience));
+        report.topics().forEach(audience -> interests.childWants(child, audience, roster.isAnybodyMissing()));
         for (Extent extent : report.extents()) {
             Channel channel = child.byPeerAlias(extent.stream());
             if (channel != null) {
                 channel.reported = true;
                 channel.least = extent.least();
                 channel.most = extent.most();
+                channel.stream.timeline.reached(extent.most().number(), state.nowNanos);
                 channel.demoted = extent.demoted();
                 channel.stream.publisherSaidBelow(channel, extent.published());
                 channel.excluded &= !isAbreast(channel);
@@ -207,8 +227,14 @@ final class LiveReports {
         int demoted = stream.isMissedHere() ? 1 : 0;
         // Who holds it for others alone may take no more of it while they go on, by another way or since they have it
         // already.
-        if (stream.topic.isWantedHere() || stream.local) {
+        if (stream.topic.isWantedHere() || stream.local || (state.root && stream.topic.isKept())) {
             least = stream.held ? stream.have : 0;
+        }
+        for (int i = 0; i < stream.subscribers.size(); i++) {
+            Cursor cursor = stream.subscribers.get(i);
+            if (((SubscriptionState) cursor.outlet).holdsBack()) {
+                least = Math.min(least, cursor.offset);
+            }
         }
         for (int i = 0; i < stream.channels.size(); i++) {
             Channel child = stream.channels.get(i);
@@ -221,7 +247,7 @@ final class LiveReports {
                 least = child.excluded ? least : Math.min(least, child.least);
             }
         }
-        return new Extent(alias, whoHasNotSpoken(stream) ? 0 : least, most, stream.isPublishedBelow(), demoted);
+        return new Extent(alias, roster.isAnybodyCountedTwice() || whoHasNotSpoken(stream) ? 0 : least, most, stream.isPublishedBelow(), demoted);
     }
 
     private static int demotedBelow(Channel child) {
@@ -367,8 +393,7 @@ final class LiveReports {
 
     /** Nobody counts who has nothing to do with any stream, so nothing is said before there is something to say. */
     private boolean isConcerned() {
-        return toldAtAll
-                || !state.streams.isEmpty()
+        return toldAtAll || state.involved || !state.streams.isEmpty()
                 || !state.subscriptions.isEmpty()
                 || roster.size() > 0
                 || roster.hasNews();

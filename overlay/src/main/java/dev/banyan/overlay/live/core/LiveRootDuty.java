@@ -14,6 +14,7 @@ final class LiveRootDuty {
     private final Announcer announcer;
     private final Endings endings;
     private final Receipts receipts;
+    private final Absences absences;
     private final LinkedHashSet<StreamState> moved = new LinkedHashSet<>();
     /** The last that were struck, for neighbours that come later. */
     private final Deque<Departed> departed = new ArrayDeque<>();
@@ -33,7 +34,9 @@ final class LiveRootDuty {
             LiveReports reports,
             Announcer announcer,
             Endings endings,
-            Receipts receipts) {
+            Receipts receipts,
+            Absences absences) {
+        this.absences = absences;
         this.state = state;
         this.roster = roster;
         this.reports = reports;
@@ -133,6 +136,7 @@ final class LiveRootDuty {
         if (roster.hasDeparted() || reports.hasDeparted()) {
             List<Departed> gone = new ArrayList<>(roster.takeDeparted());
             gone.addAll(reports.takeDeparted());
+            absences.evicted(gone);
             departed(gone);
             if (frozen) {
                 // Some floors may have waited for none but those.
@@ -184,6 +188,10 @@ final class LiveRootDuty {
             boolean waits = frozen && (isNew() || roster.awaitsMissing(stream.id));
             long floor = waits ? stream.floor : Math.max(stream.floor, least);
             int members = Math.max(0, stream.topic.audience().members() - extent.demoted());
+            if (roster.isAnybodyCountedTwice() || (least == 0 && floor > 0)) {
+                // The count accompanies the floor, and these additional members have acknowledged nothing.
+                members = Math.min(members, stream.members);
+            }
             boolean moves = !waits && floor != stream.toldFloor;
             if (moves || members != stream.members || waits != stream.frozen) {
                 stream.floor = floor;

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.function.Predicate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.roster.SubtreeRoster;
 import java.util.ArrayList;
@@ -11,6 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /** Whom the extents of this node's reports cover. At the root the floors wait for the missing, but for those they did not wait for before. */
 final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
+    /** Longer than a former parent takes to notice that a link is dead. */
+    private static final long MOVE_TIMEOUT_NANOS = 5_000_000_000L;
+
+    /** @param path the member and its former ancestors below this node */
+    private record Move(NodeId formerVia, List<NodeId> path, long deadlineNanos) {}
+
+    /** Members that one child has begun to report while another still counts them; oldest first. */
+    private final List<Move> moves = new ArrayList<>();
+
     private final LiveState state;
     /** At the root: streams whose floors did not wait for somebody when its line was lost. */
     private final TreeMap<NodeId, SortedSet<StreamId>> givenUp = new TreeMap<>();
@@ -38,6 +48,56 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
         return streams != null && streams.contains(stream);
     }
 
+    boolean isPresent(NodeId member) {
+        return contains(member) && !isMissing(member);
+    }
+
+    List<NodeId> missingMembers() {
+        return memberRecords().stream().map(LiveMembershipRecord::node).filter(this::isMissing).toList();
+    }
+
+    boolean isAnybodyCountedTwice() {
+        return !moves.isEmpty();
+    }
+
+    /** Called before the records of a report are applied. */
+    void watchMoves(NodeId child, List<LiveMembershipRecord> memberRecords) {
+        for (LiveMembershipRecord next : memberRecords) {
+            NodeId node = next.node();
+            NodeId former = via(node);
+            endMoves(move -> move.formerVia().equals(child)
+                    && (next.parent().isEmpty() ? move.path().contains(node) : move.path().get(0).equals(node) && isNewer(next)));
+            if (next.parent().isPresent() && former != null && !former.equals(child) && isNewer(next) && !isMissing(node)
+                    && moves.size() < state.settings.rosterLimit()) {
+                List<NodeId> path = new ArrayList<>();
+                for (NodeId at = node; at != null && contains(at) && !path.contains(at); at = parentOf(at)) {
+                    path.add(at);
+                }
+                moves.add(new Move(former, path, state.nowNanos + MOVE_TIMEOUT_NANOS));
+            }
+        }
+    }
+
+    private boolean isNewer(LiveMembershipRecord next) {
+        return memberRecord(next.node()).map(known -> known.number() < next.number()).orElse(true);
+    }
+
+    private void endMoves(Predicate<Move> isOver) {
+        if (moves.removeIf(isOver) && moves.isEmpty()) {
+            state.streams.values().forEach(state::touch);
+        }
+    }
+
+    void expireMoves() {
+        if (state.nowNanos >= nextMoveNanos()) {
+            endMoves(move -> state.nowNanos >= move.deadlineNanos());
+        }
+    }
+
+    long nextMoveNanos() {
+        return moves.isEmpty() ? Long.MAX_VALUE : moves.get(0).deadlineNanos();
+    }
+
     /** All whom the reports of that child cover. */
     List<NodeId> coveredBy(NodeId child) {
         return memberRecords().stream()
@@ -52,6 +112,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
      * @param tooSlowFor streams whose floors waited for nobody below it
      */
     void childGone(NodeId child, boolean gone, SortedSet<StreamId> tooSlowFor) {
+        endMoves(move -> move.formerVia().equals(child));
         Optional<LiveMembershipRecord> known = memberRecord(child).filter(c -> child.equals(via(child)));
         if (known.isEmpty()) {
             return;

@@ -20,6 +20,7 @@ import java.time.Duration;
  * @param departedLimit most departed members that are remembered; 1..10000
  * @param tombstoneLimit most ended streams that are remembered; 1..1000000
  * @param tombstoneKeep how long an ended stream is remembered; positive
+ * @param retain how long an ended stream is offered to subscribers that lack it; positive
  * @param slowGrace how long a stream may stand still because of one neighbour; positive
  * @param slowProgressBytes who takes less than this within the grace stands still; 1..1 GiB
  * @param orphanGrace how long a member without a way to the root is waited for; positive
@@ -48,6 +49,7 @@ public record LiveSettings(
         int departedLimit,
         int tombstoneLimit,
         Duration tombstoneKeep,
+        Duration retain,
         Duration slowGrace,
         long slowProgressBytes,
         Duration orphanGrace,
@@ -95,6 +97,7 @@ public record LiveSettings(
                 live.intBetween(1, 10_000, "departed-limit", 256),
                 live.intBetween(1, 1_000_000, "tombstone-limit", 10_000),
                 live.positiveDuration("tombstone-keep", Duration.ofHours(24)),
+                live.positiveDuration("retain"),
                 live.positiveDuration("slow-grace"),
                 live.bytesBetween(1, GIB, "slow-progress", 64 * KIB),
                 live.positiveDuration("orphan-grace", orphanGrace),

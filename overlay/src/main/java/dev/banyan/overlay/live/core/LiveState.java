@@ -12,6 +12,12 @@ import org.jspecify.annotations.Nullable;
 
 /** What the parts of one {@link LiveCore} share: links, topics, streams, the effects of the input at hand. */
 final class LiveState {
+    /** A time before all others. */
+    static final long NEVER = Long.MIN_VALUE;
+
+    /** One part in so many of the stream table is closed to a topic whose ended streams fill half of it. */
+    private static final int RESERVE = 4;
+
     /** Running totals behind {@link LiveStats}. */
     static final class Counters {
         long duplicateBytes;
@@ -56,7 +62,24 @@ final class LiveState {
 
     boolean root;
 
-    /** Whether a child has ever reported, or a parent answered. Until then a root does not know which streams its group had before this node started. */
+    /** Some member is cut off from this node and may return. */
+    boolean partial;
+
+    /** Until then, members that have returned may still be catching up. */
+    long catchUpUntilNanos = NEVER;
+
+    /** Other members may be waiting for this one, so it reports to every new parent. */
+    boolean involved;
+
+    /** The serial number of the latest subscription. */
+    long subscriptionSerial;
+
+    final Archive archive = new Archive(this);
+
+    /** Subscriptions that may be able to start more streams. */
+    final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
+
+    /** Whether a parent has ever answered. Until then a root does not know which streams its group had before this node started. */
     boolean hasHeardOfStreams;
     /** Whose floors these are; null before there were any. */
     @Nullable
@@ -82,6 +105,30 @@ final class LiveState {
         effects.add(new LiveEffect.SendFrame(link.number, frame));
     }
 
+    void send(PeerLink link, RecoveryMessage message) {
+        send(link, new LiveFrame.Recovery(message));
+    }
+
+    boolean isOpen(PeerLink link) {
+        return links.containsKey(link.number);
+    }
+
+    long age(long thenNanos) {
+        return age(thenNanos, nowNanos);
+    }
+
+    static long age(long thenNanos, long nowNanos) {
+        long most = RecoveryMessage.AGE_NANOS_MAX;
+        return thenNanos == NEVER ? most : Math.max(0, Math.min(most, nowNanos - thenNanos));
+    }
+
+    /** The stream, whether in the stream table or in the archive. */
+    @Nullable
+    StreamState stream(StreamId id) {
+        StreamState stream = streams.get(id);
+        return stream == null ? archive.get(id) : stream;
+    }
+
     List<LiveEffect> takeEffects() {
         return effects.take();
     }
@@ -99,7 +146,7 @@ final class LiveState {
     }
 
     boolean isAnythingTouched() {
-        return !touched.isEmpty();
+        return !touched.isEmpty() || !catchingUp.isEmpty();
     }
 
     /** Takes out the next of the touched streams that is still known; null if there is none. */
@@ -108,7 +155,7 @@ final class LiveState {
         while (!touched.isEmpty()) {
             StreamState stream = touched.poll();
             stream.touched = false;
-            if (streams.get(stream.id) == stream) {
+            if (stream.retired || streams.get(stream.id) == stream) {
                 return stream;
             }
         }
@@ -126,28 +173,35 @@ final class LiveState {
     }
 
     /**
-     * Makes a stream known.
+     * Finds room for a stream, which the caller then passes to {@link #add}.
      *
-     * @param local a publisher of this node writes it
-     * @return null if there is no room for it
+     * @param fromBelow its publisher can be made to wait
+     * @return its topic; null if there is no room
      */
     @Nullable
-    StreamState newStream(StreamId id, boolean local) {
-        if (streams.size() >= settings.streamLimit()) {
+    TopicState admit(StreamId id, boolean fromBelow) {
+        if (streams.size() >= settings.streamLimit() || (fromBelow && crowdsOutOthers(id.topic()))) {
             refuse("stream " + id, "stream-limit");
             return null;
         }
-        TopicState topic = topic(id.topic());
-        if (topic == null) {
-            return null;
+        return topic(id.topic());
+    }
+
+    /** A blocked topic must leave room for the others. Streams that only wait for the tree to heal do not count. */
+    private boolean crowdsOutOthers(String name) {
+        int limit = settings.streamLimit();
+        TopicState topic = topics.get(name);
+        return topic != null
+                && streams.size() >= limit - limit / RESERVE
+                && topic.streams.values().stream().filter(stream -> stream.isEnded() && !stream.frozen).count() > limit / 2;
+    }
+
+    void add(StreamState stream) {
+        if (stream.topic.streams.isEmpty()) {
+            patterns.firstStreamAdded(stream.topic);
         }
-        if (topic.streams.isEmpty()) {
-            patterns.firstStreamAdded(topic);
-        }
-        StreamState stream = new StreamState(id, topic, local, local || topic.knowsEarlierStreams());
-        streams.put(id, stream);
-        topic.streams.put(id, stream);
-        return stream;
+        streams.put(stream.id, stream);
+        stream.topic.streams.put(stream.id, stream);
     }
 
     /** The topic of that name or the pattern with that key, which may be new; null if there is no room for it. */

@@ -9,6 +9,9 @@ final class Memory {
     private final long sharedBytes;
     private long usedBytes;
     private int streams;
+
+    /** Archived logs that cannot be evicted. The others give way to open streams. */
+    long pinnedBytes;
     /** A stream could use more than there is. */
     boolean isShort;
 
@@ -56,7 +59,11 @@ final class Memory {
 
     /** How far the stream's bytes may reach, if it keeps what it has. */
     long reach(StreamState stream) {
-        return stream.stored + settings.minimumWindowBytes() + stream.sharedBytes + sharedBytes - usedBytes;
+        return stream.stored + settings.minimumWindowBytes() + stream.sharedBytes + freeBytes();
+    }
+
+    long freeBytes() {
+        return Math.max(0, sharedBytes - usedBytes - pinnedBytes);
     }
 
     /** Nobody is asked for bytes of the stream any more; what is still under way may find no room. */

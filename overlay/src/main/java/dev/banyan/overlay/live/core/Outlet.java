@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
 
 /**
@@ -36,12 +37,13 @@ abstract class Outlet {
     final void pump(LiveState state) {
         offered = false;
         LiveSettings settings = state.settings;
-        while (!line.isEmpty() && roomBytes() > 0) {
-            Cursor next = line.poll();
+        while (roomBytes() > 0 && hasNext()) {
+            Cursor next = line.remove();
             next.queued = false;
             long turn = line.isEmpty() ? settings.dataFrameBytes() : settings.quantumBytes();
             long room = mayOverrun() ? Math.max(roomBytes(), settings.quantumBytes()) : roomBytes();
             int bytes = (int) Math.min(next.available(), Math.min(turn, room));
+            bytes = bytes > 0 ? allow(next, bytes) : 0;
             if (bytes > 0) {
                 take(state, next, bytes);
                 next.offset += bytes;
@@ -51,8 +53,34 @@ abstract class Outlet {
         }
     }
 
+    private boolean hasNext() {
+        for (Cursor cursor = admitNext(line.isEmpty()); cursor != null; cursor = admitNext(line.isEmpty())) {
+            putBack(cursor);
+        }
+        return !line.isEmpty();
+    }
+
+    /** How many of these bytes the cursor takes now; with 0, it waits for {@link #admitNext}. */
+    int allow(Cursor cursor, int bytes) {
+        return bytes;
+    }
+
+    /** A cursor that had to wait and may continue. */
+    @Nullable
+    Cursor admitNext(boolean idle) {
+        return null;
+    }
+
+    /** Removes a cursor that is closed for good. */
+    final void dequeue(Cursor cursor) {
+        if (cursor.queued) {
+            cursor.queued = false;
+            line.remove(cursor);
+        }
+    }
+
     private void putBack(Cursor cursor) {
-        if (cursor.available() > 0) {
+        if (!cursor.queued && cursor.available() > 0) {
             cursor.queued = true;
             line.add(cursor);
         }

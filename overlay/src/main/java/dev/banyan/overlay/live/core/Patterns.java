@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.stream.Stream;
 import java.util.LinkedHashSet;
 import java.util.List;
 
@@ -23,6 +24,13 @@ final class Patterns {
     /** Returns a copy of the known patterns. */
     List<TopicState> all() {
         return List.copyOf(known);
+    }
+
+    /** The known topic of that name and the patterns that match it, whether or not it has streams. */
+    List<TopicState> covering(String name) {
+        return Stream.concat(Stream.ofNullable(state.topics.get(name)), known.stream())
+                .filter(topic -> topic.covers(name))
+                .toList();
     }
 
     void added(TopicState pattern) {

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import dev.banyan.overlay.release.core.History;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.LinkedHashMap;
@@ -42,6 +43,21 @@ final class PeerLink extends Outlet {
     int height;
     /** The child says that it leaves for good. */
     boolean leaving;
+
+    /** The peer has sent a recovery message, so it answers them. */
+    boolean recovers;
+
+    /** The child has reported, and is told of the root's coverage. */
+    boolean covered;
+
+    /** The history of the stream that the peer announces next. */
+    RecoveryMessage.@Nullable History history;
+
+    /** Topics that the peer wants and that wait for room in the topic table. */
+    final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();
+
+    /** Streams of a child that found no room; at most the stream limit. */
+    final LinkedHashSet<StreamId> refusedStreams = new LinkedHashSet<>();
 
     private int aliases;
     private int peerAliases;
@@ -118,17 +134,16 @@ final class PeerLink extends Outlet {
         return byOwnAlias.get(alias);
     }
 
-    void forget(StreamState stream) {
-        Channel gone = channels.remove(stream.id);
-        if (gone != null) {
-            urgent.remove(gone);
-            stale.remove(gone);
-            floorNews.remove(gone);
-            awaitedNews.remove(gone);
-            gone.out.close();
-            byPeerAlias.remove(gone.peerAlias);
-            byOwnAlias.remove(gone.ownAlias);
-        }
+    void forget(Channel gone) {
+        channels.remove(gone.stream.id, gone);
+        gone.stream.lose(gone);
+        urgent.remove(gone);
+        stale.remove(gone);
+        floorNews.remove(gone);
+        awaitedNews.remove(gone);
+        gone.out.close();
+        byPeerAlias.remove(gone.peerAlias);
+        byOwnAlias.remove(gone.ownAlias);
     }
 
     @Override

@@ -58,6 +58,10 @@ final class Retention {
         // does.
         long must = tight ? needed : Math.min(needed, top - state.memory.shareBytes());
         long wish = tight ? needed : Math.max(needed - state.settings.replayBytes(), must);
+        if (!tight && (state.partial || state.nowNanos < state.catchUpUntilNanos)) {
+            // For members that are cut off. A quarter stays free, or memory would be short and all of it released.
+            wish = Math.min(wish, top - state.memory.shareBytes() * 3 / 4);
+        }
         long step = tight ? 1 : Math.min(RELEASE_STEP_BYTES_MAX, stepBytes(stream));
         if (Math.max(wish, must) - stream.stored < step && needed < stream.have) {
             return;

@@ -119,18 +119,16 @@ final class SlowWatch {
 
     private boolean slowSubscriber(Cursor cursor, long stillNanos) {
         SubscriptionState subscription = (SubscriptionState) cursor.outlet;
+        if (subscription.excuse(state, cursor)) {
+            return false;
+        }
         if (subscription.policy == SlowPolicy.BLOCK) {
             if (cursor.stream.subscribers.stream().noneMatch(o -> o.blockTold == cursor.stream.standstill)) {
                 allWaitFor(state.self, cursor, stillNanos);
             }
             return false;
         }
-        state.counters.demotions++;
-        if (subscription.policy == SlowPolicy.DISCONNECT) {
-            state.emit(new LiveEffect.SubscriptionCut(subscription.number, cursor.stream.id));
-        } else {
-            state.emit(new LiveEffect.SubscriberDemoted(subscription.number, cursor.stream.id, stillNanos));
-        }
+        subscription.tellTooSlow(state, cursor.stream, stillNanos);
         cursor.demoted = true;
         reports.demoted(state.self, cursor.stream);
         return true;

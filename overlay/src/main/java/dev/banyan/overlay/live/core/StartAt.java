@@ -1,7 +1,8 @@
 package dev.banyan.overlay.live.core;
 
 /**
- * Where a subscription begins in streams that exist already. Streams that are opened later are read from their begin.
+ * Where a subscription begins in streams that exist already. Streams that are opened later, or have not reached the number, are read
+ * from their begin.
  *
  * @param number first message wanted; {@link #EARLIEST}: all that are kept; {@link #LATEST}: only what comes from now on
  */

@@ -11,12 +11,12 @@ final class StreamState {
     private static final long NOT_STILL = -1;
 
     final StreamId id;
-    final TopicState topic;
+    TopicState topic;
     /** A publisher of this node writes it. */
     final boolean local;
-    /** It was opened after all subscriptions of this node that were ready then. */
-    final boolean fresh;
-    /** It had messages when the first child of this new root told of it: it only seems fresh. */
+    final Timeline timeline = new Timeline();
+
+    /** It had messages when its publisher first joined this restarted root. Matters only if the timeline is not dated. */
     boolean inherited;
 
     final List<Channel> channels = new ArrayList<>(4);
@@ -72,6 +72,9 @@ final class StreamState {
     EndCause endCause = EndCause.CLOSED;
     boolean forgetting;
 
+    /** A hung subscription of this node was not even told of it. */
+    boolean skippedHere;
+
     /** It waits for room since then. */
     long stillSinceNanos = NOT_STILL;
 
@@ -95,17 +98,87 @@ final class StreamState {
     private long sliceSinceNanos;
     private long sliceFrom;
 
-    /** It was taken for dead here when it had come to this, and has come back. */
+    /** It is in the {@link Archive}, and its topic may no longer be in the topic table. */
+    boolean retired;
+
+    /** When it left the stream table of the node that reported it, and when it entered the archive here. */
+    long retiredNanos;
+
+    long archivedNanos;
+    long archivedBytes;
+    boolean pinned;
+
+    /** Subscriptions up to this serial number were reading it when it was closed, and never start it again. */
+    long closedForSerial;
+
+    /** Subscriptions up to this serial number may have read it before its tombstone was dropped. */
+    long doubtfulForSerial;
+
+    /** The links of the children that have reported it as retained. */
+    final List<Integer> sources = new ArrayList<>(0);
+
     @Nullable
-    StreamPosition revivedAt;
+    Search search;
 
-    private final ArrayDeque<StreamPosition> marks = new ArrayDeque<>();
+    private final ArrayDeque<StreamPosition> marks = new ArrayDeque<>(0);
 
-    StreamState(StreamId id, TopicState topic, boolean local, boolean fresh) {
+    StreamState(StreamId id, TopicState topic, boolean local) {
         this.id = id;
         this.topic = topic;
         this.local = local;
-        this.fresh = fresh;
+        timeline.dated = local;
+    }
+
+    /** The current search, which may be new. */
+    Search search() {
+        if (search == null) {
+            search = new Search();
+        }
+        return search;
+    }
+
+    void endAt(StreamPosition position, EndCause cause) {
+        end = position.offset();
+        lastOfAll = position;
+        endCause = cause;
+    }
+
+    /** It returns from the archive; its log, if any, continues. */
+    void reopen(TopicState current) {
+        topic = current;
+        end = StreamPosition.UNKNOWN;
+        forgetting = false;
+        demotedHere = false;
+        frozen = false;
+        floor = 0;
+        toldFloor = 0;
+        awaited = 0;
+        members = 0;
+        moves();
+    }
+
+    /** The number of the last message that is known to have been published. */
+    long lastNumber() {
+        return Math.max(Math.max(lastKnown().number(), lastOfAll.number()), timeline.lastNumber());
+    }
+
+    RecoveryMessage.History history(long nowNanos) {
+        timeline.reached(lastNumber(), nowNanos);
+        return timeline.history(id, nowNanos);
+    }
+
+    void offerToReaders(LiveState state) {
+        for (Channel channel : channels) {
+            channel.link.offer(state, channel.out);
+        }
+        for (Cursor subscriber : subscribers) {
+            subscriber.outlet.offer(state, subscriber);
+        }
+    }
+
+    /** The offset of the first known boundary beyond that one, or {@link StreamPosition#UNKNOWN}. */
+    long boundaryAfter(long offset) {
+        return last.offset() > offset ? firstBoundaryFrom(offset + 1).offset() : nextEnd;
     }
 
     /** The publisher is this node or below it, and has its log. */
@@ -129,6 +202,10 @@ final class StreamState {
         return known;
     }
 
+    void heardOf(StreamPosition position) {
+        lastElsewhere = position.compareTo(lastElsewhere) > 0 ? position : lastElsewhere;
+    }
+
     /** The neighbour is none any more; what it has said of the stream stays true. */
     void lose(Channel channel) {
         lastElsewhere = lastKnown();
@@ -142,7 +219,7 @@ final class StreamState {
                 return true;
             }
         }
-        return false;
+        return skippedHere;
     }
 
     /** A child says whether the publisher is there or below. */

@@ -1,12 +1,18 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Iterator;
 import java.util.List;
 
 /** The local subscriptions: where they begin in each stream, and what they are told. */
 final class Subscribers {
-    private final LiveState state;
+    /** So many archived streams are fetched for a subscription at a time. */
+    private static final int FETCHES_MAX = 32;
 
-    Subscribers(LiveState state) {
+    private final LiveState state;
+    private final LiveReports reports;
+
+    Subscribers(LiveState state, LiveReports reports) {
+        this.reports = reports;
         this.state = state;
     }
 
@@ -27,12 +33,19 @@ final class Subscribers {
                             + " topics (banyan.live.topic-limit)");
             return;
         }
-        SubscriptionState subscription = new SubscriptionState(number, topic, start, policy);
+        SubscriptionState subscription = new SubscriptionState(state, number, topic, start, policy);
         state.subscriptions.put(subscription.number, subscription);
         topic.subscriptions.put(subscription.number, subscription);
         state.touch(topic);
         for (TopicState covered : topic.covered()) {
             attach(subscription, covered);
+        }
+        if (!start.isLatest()) {
+            for (StreamState stream : state.archive.offered()) {
+                if (topic.covers(stream.id.topic())) {
+                    owe(subscription, stream);
+                }
+            }
         }
     }
 
@@ -41,9 +54,7 @@ final class Subscribers {
         state.touch(topic);
         for (StreamState stream : topic.streams.values()) {
             if (stream.held) {
-                begin(subscription, stream, stream.last, false);
-            } else {
-                subscription.awaits(stream);
+                begin(subscription, stream);
             }
             state.touch(stream);
         }
@@ -79,6 +90,7 @@ final class Subscribers {
             state.touch(cursor.stream);
         }
         subscription.cursors.clear();
+        state.catchingUp.remove(subscription);
     }
 
     void granted(long number, long bytes) {
@@ -89,49 +101,121 @@ final class Subscribers {
         }
     }
 
-    /** There is a log of the stream now. */
-    void streamBegan(StreamState stream, StreamPosition latest) {
-        for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
-            StreamPosition then = subscription.takeLastThen(stream);
-            begin(subscription, stream, then == null ? latest : then, then == null);
+    /** There is a log of the stream now, or it continues after an end. */
+    void streamBegan(StreamState stream) {
+        if (stream.held) {
+            stream.topic.subscriptions.values().forEach(subscription -> begin(subscription, stream));
         }
     }
 
-    /** @param awaited whether the subscription was there before the stream became known, or came back */
-    private void begin(SubscriptionState subscription, StreamState stream, StreamPosition latest, boolean awaited) {
-        StreamPosition at = stream.low;
-        long fromNumber;
-        if (stream.revivedAt != null && awaited) {
-            fromNumber = LiveEffect.StreamStarted.GO_ON;
-        } else if (stream.fresh && awaited && !(stream.inherited && subscription.start.isNumber())) {
-            fromNumber = 1;
-        } else if (subscription.start.isLatest()) {
-            at = stream.boundaryAtOrBelow(latest.offset());
-            fromNumber = Math.max(latest.number(), at.number()) + 1;
-        } else if (subscription.start.equals(StartAt.EARLIEST)) {
-            fromNumber = at.number() + 1;
+    private void begin(SubscriptionState subscription, StreamState stream) {
+        if (subscription.hasStarted(stream)) {
+            return;
+        }
+        if (subscription.needsReadinessFor(stream)) {
+            subscription.deferred.add(stream);
+        } else if (subscription.isFlooded()) {
+            subscription.deferred.add(stream);
+            stream.skippedHere = true;
+            reports.demoted(state.self, stream);
         } else {
-            at = stream.boundaryBefore(subscription.start.number());
-            fromNumber = subscription.start.number();
-        }
-        open(subscription, stream, at, fromNumber);
-    }
-
-    private void open(SubscriptionState subscription, StreamState stream, StreamPosition at, long fromNumber) {
-        Cursor cursor = new Cursor(stream, subscription, null);
-        cursor.openAt(at.offset(), Long.MAX_VALUE);
-        subscription.cursors.put(stream.id, cursor);
-        stream.subscribers.add(cursor);
-        state.emit(new LiveEffect.StreamStarted(subscription.number, stream.id, at, fromNumber));
-    }
-
-    /** The stream goes on after all; who was told of its end reads on from there. */
-    void resumed(StreamState stream) {
-        for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
-            if (stream.held && !subscription.cursors.containsKey(stream.id)) {
-                open(subscription, stream, stream.boundaryAtOrBelow(stream.have), LiveEffect.StreamStarted.GO_ON);
+            Cursor cursor = subscription.open(state, stream);
+            if (subscription.policy != SlowPolicy.BLOCK && subscription.isOverdue(state.nowNanos)) {
+                subscription.demote(state, cursor);
+                reports.demoted(state.self, stream);
             }
         }
+    }
+
+    /** An archived stream has messages that the subscriptions have not been offered. */
+    void owe(StreamState stream) {
+        for (TopicState topic : state.patterns.covering(stream.id.topic())) {
+            topic.subscriptions.values().forEach(subscription -> owe(subscription, stream));
+        }
+    }
+
+    private void owe(SubscriptionState subscription, StreamState stream) {
+        if (!subscription.lacks(stream) || (stream.search != null && stream.search.subscriptions.contains(subscription))) {
+            return;
+        }
+        if (subscription.serial <= stream.doubtfulForSerial && subscription.ready) {
+            subscription.interrupt(state);
+        } else {
+            subscription.owed.add(stream);
+            state.catchingUp.add(subscription);
+        }
+    }
+
+    /** Starts the streams that had to wait, as far as their subscriptions have credit. */
+    void catchUp() {
+        while (!state.catchingUp.isEmpty()) {
+            SubscriptionState subscription = state.catchingUp.iterator().next();
+            state.catchingUp.remove(subscription);
+            subscription.pump(state);
+            if (subscription.ready && !subscription.isFlooded()) {
+                beginDeferred(subscription);
+            }
+            Iterator<StreamState> owed = subscription.owed.iterator();
+            while (owed.hasNext() && subscription.roomBytes() > 0 && subscription.fetching.size() < FETCHES_MAX) {
+                StreamState stream = owed.next();
+                owed.remove();
+                subscription.fetching.add(stream);
+                stream.search().subscriptions.add(subscription);
+                state.touch(stream);
+            }
+        }
+    }
+
+    private void beginDeferred(SubscriptionState subscription) {
+        List<StreamState> deferred = List.copyOf(subscription.deferred);
+        subscription.deferred.clear();
+        for (StreamState stream : deferred) {
+            stream.skippedHere = stream.topic.subscriptions.values().stream()
+                    .anyMatch(other -> other.ready && other.deferred.contains(stream));
+            begin(subscription, stream);
+            state.touch(stream);
+        }
+    }
+
+    /** The search for an archived stream has ended. */
+    void beginArchived(SubscriptionState subscription, StreamState stream) {
+        boolean wantsGap = subscription.isPromised(stream) || subscription.start.isNumber();
+        if (subscription.lacks(stream) && (stream.held || wantsGap)) {
+            subscription.open(state, stream);
+        }
+    }
+
+    /** Lets the readers of an ended stream continue in the archive. Returns false if they find no room there. */
+    boolean releaseToArchive(StreamState stream) {
+        if (!stream.subscribers.isEmpty() && !state.archive.canPin(stream) && !releaseReaders(stream)) {
+            return false;
+        }
+        for (Cursor cursor : stream.subscribers) {
+            ((SubscriptionState) cursor.outlet).addToBacklog(state, cursor);
+        }
+        for (SubscriptionState subscription : stream.topic.subscriptions.values()) {
+            if (subscription.deferred.remove(stream)) {
+                owe(subscription, stream);
+            }
+        }
+        return true;
+    }
+
+    /** Returns whether no reader needs the log. Those that do are congested. */
+    private boolean releaseReaders(StreamState stream) {
+        boolean free = true;
+        for (Cursor cursor : stream.subscribers) {
+            SubscriptionState subscription = (SubscriptionState) cursor.outlet;
+            if (cursor.available() <= 0) {
+                // It waits for messages, not the stream for it.
+                cursor.demoted = true;
+            } else if (cursor.gates()) {
+                subscription.addToBacklog(state, cursor);
+                subscription.congest(state);
+                free = false;
+            }
+        }
+        return free;
     }
 
     /** Whoever has all of an ended stream is told so. */
@@ -142,10 +226,7 @@ final class Subscribers {
         for (int i = stream.subscribers.size() - 1; i >= 0; i--) {
             Cursor cursor = stream.subscribers.get(i);
             if (cursor.offset >= stream.end) {
-                SubscriptionState subscription = (SubscriptionState) cursor.outlet;
-                stream.subscribers.remove(i);
-                cursor.close();
-                subscription.ended(state, stream);
+                ((SubscriptionState) cursor.outlet).ended(state, cursor);
             }
         }
     }
@@ -156,7 +237,7 @@ final class Subscribers {
         for (SubscriptionState subscription : topic.subscriptions.values()) {
             // A subscription to a pattern waits for the pattern, not for one of its topics.
             if (!subscription.ready && subscription.topic == topic) {
-                subscription.ready = true;
+                subscription.becomeReady(state);
                 state.emit(new LiveEffect.SubscriptionReady(subscription.number));
             }
         }

@@ -36,6 +36,9 @@ final class TopicState {
     /** All streams that existed when the topic was first wanted here are known. */
     boolean synced;
 
+    /** Members that wanted it are cut off. */
+    boolean kept;
+
     TopicState(String name) {
         this.name = name;
         this.filter = TopicFilter.ofKey(name);
@@ -55,14 +58,19 @@ final class TopicState {
         return isPattern() ? matches : List.of(this);
     }
 
-    /** Whether a stream that becomes known now was opened after the topic, or a matching pattern, was synchronized. */
-    boolean knowsEarlierStreams() {
-        for (TopicState pattern : patterns) {
-            if (pattern.synced) {
+    /** Whether a subscriber of this topic or pattern receives that topic. */
+    boolean covers(String topic) {
+        return name.equals(topic) || matches(topic);
+    }
+
+    /** Whether this node receives the topic on behalf of members that are cut off. */
+    boolean isKept() {
+        for (int i = 0; i < patterns.size(); i++) {
+            if (patterns.get(i).kept) {
                 return true;
             }
         }
-        return synced;
+        return kept;
     }
 
     boolean isWantedHere() {
@@ -71,7 +79,7 @@ final class TopicState {
 
     /** Whether this node, or a neighbour other than the one on that link, wants the topic. */
     boolean isWantedBesides(int link) {
-        if (isWantedHere() || anyOther(children.keySet(), link) || anyOther(parents, link)) {
+        if (kept || isWantedHere() || anyOther(children.keySet(), link) || anyOther(parents, link)) {
             return true;
         }
         for (int i = 0; i < patterns.size(); i++) {
@@ -84,7 +92,7 @@ final class TopicState {
 
     /** Whether anybody wants the topic, as far as this node knows. */
     boolean isWanted() {
-        if (isWantedHere() || !children.isEmpty() || !parents.isEmpty()) {
+        if (kept || isWantedHere() || !children.isEmpty() || !parents.isEmpty()) {
             return true;
         }
         for (int i = 0; i < patterns.size(); i++) {

@@ -53,7 +53,7 @@ final class Upstreams {
      */
     void saysWhatItHas(Channel channel) {
         StreamState stream = channel.stream;
-        if (channel == stream.upstream && channel.peerHave > stream.have && channel.peerLow.offset() <= stream.have) {
+        if (!stream.retired && channel == stream.upstream && channel.peerHave > stream.have && channel.peerLow.offset() <= stream.have) {
             retention.grant(channel);
         }
     }
@@ -142,19 +142,15 @@ final class Upstreams {
     }
 
     private void begin(StreamState stream, Channel first) {
-        StreamPosition before = stream.last;
-        StreamPosition revived = stream.revivedAt;
-        StreamPosition at = revived != null && first.peerLow.offset() <= revived.offset() ? revived : first.peerLow;
+        stream.heardOf(stream.last);
+        StreamPosition at = first.peerLow;
         stream.restart(at);
         // What was granted when there was a log before counts no more.
         stream.limit = stream.have;
         state.memory.began();
         state.memory.update(stream);
         state.emit(new LiveEffect.Restart(stream.id, at));
-        // The neighbour's word may be older than the log that was here before.
-        subscribers.streamBegan(stream, before.compareTo(first.peerLast) > 0 ? before : first.peerLast);
-        // Who comes later has read nothing of it.
-        stream.revivedAt = null;
+        subscribers.streamBegan(stream);
     }
 
     private void jump(StreamState stream, StreamPosition to) {
@@ -163,11 +159,6 @@ final class Upstreams {
         state.memory.update(stream);
         state.emit(new LiveEffect.Restart(stream.id, to));
         retention.leaveBehind(stream, reason);
-    }
-
-    /** Nobody will ever send the rest: it is a gap. */
-    void abandonTheRest(StreamState stream) {
-        jump(stream, stream.lastOfAll);
     }
 
     /** Without anybody to take the stream from, the new parent is the one that will have it: it need not say so first. */

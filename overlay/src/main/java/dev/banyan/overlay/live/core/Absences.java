@@ -1,0 +1,334 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.TreeSet;
+import java.util.List;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+import java.util.LinkedHashMap;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+/**
+ * Members that are cut off from the tree, and may publish or miss messages meanwhile. The root tracks them; other nodes pass on what
+ * they know. Subscriptions are interrupted if such a member does not return, or returns after streams have been forgotten.
+ */
+final class Absences {
+    /** An outage of one minute, and ample time for the trees to merge. */
+    private static final long RETURN_TIMEOUT_NANOS = 120_000_000_000L;
+
+    /** A link that survives a message by this time has delivered it. */
+    private static final long DELIVERY_NANOS = 10_000_000_000L;
+
+    /** How long logs keep their extended replay for members that have returned. */
+    private static final long CATCH_UP_NANOS = 30_000_000_000L;
+
+    private static final int ROOTS_MAX = 64;
+
+    private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
+
+    private final LiveState state;
+    private final LiveRoster roster;
+    private final Fetches fetches;
+    private final LinkedHashMap<NodeId, Absence> absent = new LinkedHashMap<>();
+
+    /** At the root: members that are no longer waited for. */
+    private final LinkedHashMap<NodeId, Absence> overdue = new LinkedHashMap<>();
+
+    private final LinkedHashMap<NodeId, Long> lossesSeen = new LinkedHashMap<>();
+    private RecoveryMessage.@Nullable Coverage coverage;
+    private long coverageLossNanos = LiveState.NEVER;
+    private long losses;
+    private long lossNanos = LiveState.NEVER;
+    private long rootSinceNanos;
+    private long partialSinceNanos;
+    private long reviewNanos = Long.MAX_VALUE;
+    private long parentSinceNanos;
+    private @Nullable PeerLink parent;
+    private @Nullable PeerLink coveredBy;
+    private int ownEvictions;
+    private boolean wasEvicted;
+    private boolean leaving;
+
+    Absences(LiveState state, LiveRoster roster, Fetches fetches) {
+        this.state = state;
+        this.roster = roster;
+        this.fetches = fetches;
+    }
+
+    void rootChanged() {
+        if (state.root) {
+            dropDelivered();
+            rootSinceNanos = state.nowNanos;
+            reviewNanos = state.nowNanos;
+            missRoot(state.self);
+            return;
+        }
+        roster.missingMembers().forEach(this::miss);
+        long since = Stream.concat(absent.values().stream(), overdue.values().stream())
+                .mapToLong(Absence::sinceNanos)
+                .min()
+                .orElse(rootSinceNanos);
+        overdue.clear();
+        long forgotten = state.archive.forgottenNanos;
+        absent.put(state.self, new Absence(since, forgotten >= since ? forgotten : LiveState.NEVER, state.nowNanos));
+        state.involved = true;
+        parent = null;
+    }
+
+    void leave() {
+        leaving = true;
+    }
+
+    /** Called before a link is removed. */
+    void linkClosing(PeerLink link, boolean processGone) {
+        RecoveryMessage.Coverage known = coverage;
+        if (processGone && known != null && known.root().equals(link.peer)) {
+            adopt(new RecoveryMessage.Coverage(known.root(), known.partial(), true, known.losses(), 0));
+        }
+        if (!link.refusedStreams.isEmpty() && (processGone || link.leaving)) {
+            lostHere();
+        }
+    }
+
+    /** This node has dropped the only trace of some messages. */
+    private void lostHere() {
+        state.involved = true;
+        note(state.self, new Absence(state.nowNanos, state.nowNanos, state.nowNanos));
+    }
+
+    /** The root has evicted these members. */
+    void evicted(List<Departed> members) {
+        int own = 0;
+        for (Departed member : members) {
+            if (member.cause() != Departed.Cause.STRUCK) {
+                continue;
+            }
+            if (member.member().equals(state.self)) {
+                own++;
+            } else if (state.root) {
+                miss(member.member());
+            }
+        }
+        // Every new parent repeats the list.
+        wasEvicted |= own > ownEvictions;
+        ownEvictions = Math.max(own, ownEvictions);
+    }
+
+    /** The parent has answered a report. Without a coverage before that, it or the root is older and retains nothing. */
+    void synced(PeerLink from) {
+        if (from != state.parent || state.root) {
+            return;
+        }
+        if (from != coveredBy) {
+            coverage = null;
+            absent.clear();
+            if (wasEvicted) {
+                interruptSubtree();
+            }
+        }
+        wasEvicted = false;
+    }
+
+    private void miss(NodeId member) {
+        note(member, new Absence(state.nowNanos, LiveState.NEVER, state.nowNanos));
+    }
+
+    private void missRoot(NodeId next) {
+        RecoveryMessage.Coverage known = coverage;
+        if (known != null
+                && !known.root().equals(next)
+                && !known.root().equals(state.self)
+                && (!known.ended() || known.partial())) {
+            miss(known.root());
+        }
+    }
+
+    void told(RecoveryMessage.Absent message) {
+        long forgotten = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
+                ? LiveState.NEVER
+                : state.nowNanos - message.forgottenAgeNanos();
+        note(message.member(), new Absence(state.nowNanos - message.ageNanos(), forgotten, state.nowNanos));
+    }
+
+    private void note(NodeId member, Absence absence) {
+        dropDelivered();
+        Absence known = absent.getOrDefault(member, absence);
+        Absence merged = new Absence(
+                Math.min(known.sinceNanos(), absence.sinceNanos()),
+                Math.max(known.forgottenNanos(), absence.forgottenNanos()),
+                state.nowNanos);
+        if (absent.size() >= state.settings.rosterLimit() && !absent.containsKey(member) && !member.equals(state.self)) {
+            lostHere();
+            return;
+        }
+        absent.put(member, merged);
+        reviewNanos = state.nowNanos;
+        passOn(member, merged);
+    }
+
+    private void passOn(NodeId member, Absence absence) {
+        if (parent != null && !state.root) {
+            state.send(
+                    parent,
+                    new RecoveryMessage.Absent(member, state.age(absence.sinceNanos()), state.age(absence.forgottenNanos())));
+        }
+    }
+
+    private void dropDelivered() {
+        if (parent != null && state.nowNanos - parentSinceNanos > DELIVERY_NANOS) {
+            absent.values().removeIf(absence -> state.nowNanos - absence.notedNanos() > DELIVERY_NANOS);
+        }
+    }
+
+    /** Called before a child's report is applied. */
+    void reporting(PeerLink child, LiveFrame.Report report) {
+        if (!child.covered) {
+            child.covered = true;
+            tell(child);
+        }
+        if (!report.memberRecords().isEmpty() && !(absent.isEmpty() && overdue.isEmpty())) {
+            reviewNanos = state.nowNanos;
+        }
+    }
+
+    void told(PeerLink from, RecoveryMessage.Coverage message) {
+        if (from != state.parent || state.root) {
+            return;
+        }
+        coveredBy = from;
+        missRoot(message.root());
+        coverageLossNanos = state.nowNanos - message.lossAgeNanos();
+        adopt(new RecoveryMessage.Coverage(message.root(), message.partial(), message.ended(), message.losses(), 0));
+    }
+
+    private void adopt(RecoveryMessage.Coverage next) {
+        if (next.equals(coverage)) {
+            return;
+        }
+        coverage = next;
+        if (next.losses() > lossesSeen.getOrDefault(next.root(), 0L)) {
+            lossesSeen.put(next.root(), next.losses());
+            if (lossesSeen.size() > ROOTS_MAX) {
+                lossesSeen.remove(lossesSeen.keySet().iterator().next());
+            }
+            for (SubscriptionState subscription : state.subscriptions.values()) {
+                if (subscription.readyNanos <= coverageLossNanos) {
+                    subscription.interrupt(state);
+                }
+            }
+        }
+        state.links.values().forEach(this::tell);
+    }
+
+    private void tell(PeerLink child) {
+        RecoveryMessage.Coverage known = coverage;
+        if (known != null && child.covered) {
+            state.send(
+                    child,
+                    new RecoveryMessage.Coverage(
+                            known.root(), known.partial(), known.ended(), known.losses(), state.age(coverageLossNanos)));
+        }
+    }
+
+    /** Interrupts the subscriptions at and below this node. */
+    void interruptSubtree() {
+        interrupt(new RecoveryMessage.Interrupted(Optional.empty(), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
+    }
+
+    void interrupt(RecoveryMessage.Interrupted order) {
+        // If the member has moved away, the whole subtree is told.
+        NodeId via = order.member().map(roster::via).orElse(null);
+        for (SubscriptionState subscription : state.subscriptions.values()) {
+            if (via == null && order.topic().map(subscription.topic::covers).orElse(true)) {
+                subscription.interrupt(state);
+            }
+        }
+        Optional<NodeId> member = via == null ? Optional.empty() : order.member();
+        for (PeerLink link : state.links.values()) {
+            if (link.covered && order.hops() > 0 && (via == null || via.equals(link.peer))) {
+                state.send(link, new RecoveryMessage.Interrupted(member, order.topic(), order.hops() - 1));
+            }
+        }
+    }
+
+    void tick() {
+        if (parent != state.parent) {
+            dropDelivered();
+            parent = state.parent;
+            parentSinceNanos = state.nowNanos;
+            absent.forEach(this::passOn);
+        }
+        if (state.root) {
+            lead();
+        }
+        boolean partial = (!state.root && parent == null) || (coverage != null && coverage.partial());
+        if (partial != state.partial) {
+            state.partial = partial;
+            if (partial) {
+                partialSinceNanos = state.nowNanos;
+            } else if (state.nowNanos - partialSinceNanos >= state.settings.orphanGrace().toNanos()) {
+                state.catchUpUntilNanos = state.nowNanos + CATCH_UP_NANOS;
+            }
+            fetches.retryAll();
+        }
+    }
+
+    private void lead() {
+        if (state.nowNanos >= reviewNanos) {
+            review();
+        }
+        boolean partial = !absent.isEmpty() || roster.isAnybodyMissing();
+        coverageLossNanos = lossNanos;
+        adopt(new RecoveryMessage.Coverage(state.self, partial, leaving, losses, 0));
+    }
+
+    private void review() {
+        reviewNanos = Long.MAX_VALUE;
+        TreeSet<String> names = new TreeSet<>(List.of(state.self.name()));
+        if (!absent.isEmpty()) {
+            roster.memberRecords().stream()
+                    .map(LiveMembershipRecord::node)
+                    .filter(roster::isPresent)
+                    .forEach(member -> names.add(member.name()));
+        }
+        overdue.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
+        absent.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
+        new LinkedHashMap<>(absent).forEach((member, absence) -> {
+            long deadline = Math.max(absence.sinceNanos() + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
+            boolean restarted = names.contains(member.name());
+            if (restarted || state.nowNanos >= deadline) {
+                absent.remove(member);
+                if (!restarted) {
+                    overdue.put(member, absence);
+                }
+                lose();
+            } else {
+                reviewNanos = Math.min(reviewNanos, deadline);
+            }
+        });
+        while (overdue.size() > state.settings.departedLimit()) {
+            overdue.remove(overdue.keySet().iterator().next());
+        }
+    }
+
+    private boolean settleIfBack(NodeId member, Absence absence) {
+        if (!member.equals(state.self) && !roster.isPresent(member)) {
+            return false;
+        }
+        if (absence.forgottenNanos() >= rootSinceNanos) {
+            lose();
+        } else if (!member.equals(state.self)
+                && state.archive.forgottenNanos >= Math.max(absence.sinceNanos(), rootSinceNanos)) {
+            interrupt(new RecoveryMessage.Interrupted(Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
+        }
+        return true;
+    }
+
+    private void lose() {
+        losses++;
+        lossNanos = state.nowNanos;
+    }
+
+    long nextWakeNanos() {
+        return state.root ? reviewNanos : Long.MAX_VALUE;
+    }
+}

@@ -1,0 +1,193 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.function.Consumer;
+import java.util.List;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+import java.util.Collection;
+/**
+ * The streams that have left the stream table. Each is offered to neighbours for {@code banyan.live.retain}, and keeps its log for
+ * that time in memory that open streams do not need. It then remains as a tombstone.
+ */
+final class Archive {
+    /** The smallest and the largest buffer of a log. */
+    private static final long BUFFER_BYTES_MIN = 1024;
+
+    private static final long BUFFER_BYTES_MAX = 65_536;
+
+    /** Streams expire in batches, so that an idle node rarely wakes. */
+    private static final long SWEEP_NANOS = 1_000_000_000;
+
+    private final LiveState state;
+
+    /** Oldest first, as are the subsets below. */
+    private final LinkedHashMap<StreamId, StreamState> streams = new LinkedHashMap<>();
+
+    private final LinkedHashSet<StreamState> offered = new LinkedHashSet<>();
+    private final LinkedHashSet<StreamState> evictable = new LinkedHashSet<>();
+
+    /** For each node, the highest publisher number whose tombstone was dropped. */
+    private final LinkedHashMap<NodeId, Integer> dropped = new LinkedHashMap<>();
+
+    private long bytes;
+    private int pinnedCount;
+    private long sweepNanos = Long.MAX_VALUE;
+
+    /** When the newest stream that is no longer offered had arrived here. */
+    long forgottenNanos = LiveState.NEVER;
+
+    Archive(LiveState state) {
+        this.state = state;
+    }
+
+    @Nullable
+    StreamState get(StreamId id) {
+        return streams.get(id);
+    }
+
+    Collection<StreamState> offered() {
+        return offered;
+    }
+
+    /** Whether this node may have delivered the stream and dropped its tombstone. */
+    boolean mayHaveDropped(StreamId id) {
+        return id.number() <= dropped.getOrDefault(id.publisher(), 0);
+    }
+
+    void add(StreamState stream, long ageNanos) {
+        stream.retired = true;
+        stream.retiredNanos = state.nowNanos - ageNanos;
+        stream.archivedNanos = state.nowNanos;
+        streams.put(stream.id, stream);
+        offered.add(stream);
+        sweepNanos = Math.min(sweepNanos, expiryNanos(stream));
+        account(stream);
+        state.touch(stream);
+    }
+
+    /** Removes the entry, but not its log. */
+    void remove(StreamState stream) {
+        charge(stream, 0, false);
+        streams.remove(stream.id);
+        offered.remove(stream);
+        evictable.remove(stream);
+        stream.retired = false;
+    }
+
+    /** The memory that a log of that size occupies, with the unused part of its last buffer. */
+    static long cost(StreamState stream, long logBytes) {
+        long unused = stream.lastOfAll.number() > 1 ? Math.min(logBytes, BUFFER_BYTES_MAX) : 0;
+        return Math.max(BUFFER_BYTES_MIN, logBytes + unused);
+    }
+
+    /** Whether an ended stream may wait here for its subscribers. */
+    boolean canPin(StreamState stream) {
+        long cost = cost(stream, stream.have - stream.stored);
+        return pinnedCount < state.settings.tombstoneLimit() / 2
+                && state.memory.pinnedBytes + cost <= state.memory.sharedBytes() / 2
+                && cost <= state.memory.freeBytes() + stream.sharedBytes;
+    }
+
+    boolean hasRoomFor(StreamState stream, long logBytes) {
+        return cost(stream, logBytes) <= state.memory.freeBytes() + (stream.pinned ? stream.archivedBytes : 0);
+    }
+
+    /** Counts the log again. It is pinned while it is being transferred, or a subscriber that is waited for reads it. */
+    void account(StreamState stream) {
+        boolean inUse = !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::gates);
+        charge(stream, stream.held ? cost(stream, stream.limit - stream.stored) : 0, stream.held && inUse);
+        if (!stream.held || inUse) {
+            evictable.remove(stream);
+        } else if (offered.contains(stream) || stream.search != null) {
+            evictable.add(stream);
+        } else {
+            discard(stream);
+        }
+    }
+
+    private void charge(StreamState stream, long cost, boolean pinned) {
+        bytes += cost - stream.archivedBytes;
+        state.memory.pinnedBytes += (pinned ? cost : 0) - (stream.pinned ? stream.archivedBytes : 0);
+        pinnedCount += (pinned ? 1 : 0) - (stream.pinned ? 1 : 0);
+        stream.archivedBytes = cost;
+        stream.pinned = pinned;
+    }
+
+    /** Discards the log. Its remaining readers get a gap. */
+    void discard(StreamState stream) {
+        for (Cursor cursor : List.copyOf(stream.subscribers)) {
+            ((SubscriptionState) cursor.outlet)
+                    .abandon(state, cursor, cursor.demoted ? GapReason.SLOW : GapReason.RELEASED);
+        }
+        if (stream.held) {
+            stream.held = false;
+            state.emit(new LiveEffect.Discard(stream.id));
+        }
+        charge(stream, 0, false);
+        evictable.remove(stream);
+    }
+
+    /** Enforces the limits of age, memory and count. {@code onDrop} hears of each tombstone before it is dropped. */
+    void trim(Consumer<StreamState> onDrop) {
+        if (state.nowNanos >= sweepNanos) {
+            sweep();
+        }
+        while (!evictable.isEmpty() && bytes > state.memory.sharedBytes() - state.memory.usedBytes()) {
+            discard(evictable.iterator().next());
+        }
+        for (StreamState stream = surplus(); stream != null; stream = surplus()) {
+            onDrop.accept(stream);
+            withdraw(stream);
+            discard(stream);
+            remove(stream);
+            dropped.merge(stream.id.publisher(), stream.id.number(), Math::max);
+            if (dropped.size() > state.settings.rosterLimit()) {
+                dropped.remove(dropped.keySet().iterator().next());
+            }
+        }
+    }
+
+    private @Nullable StreamState surplus() {
+        if (streams.isEmpty()) {
+            return null;
+        }
+        boolean full = streams.size() > state.settings.tombstoneLimit();
+        for (StreamState stream : streams.values()) {
+            if (!full && state.nowNanos - stream.archivedNanos < state.settings.tombstoneKeep().toNanos()) {
+                return null;
+            }
+            if (!stream.pinned) {
+                return stream;
+            }
+        }
+        return null;
+    }
+
+    private void sweep() {
+        sweepNanos = Long.MAX_VALUE;
+        for (StreamState stream : List.copyOf(offered)) {
+            if (state.nowNanos >= expiryNanos(stream)) {
+                withdraw(stream);
+                account(stream);
+            } else {
+                sweepNanos = Math.min(sweepNanos, Math.max(expiryNanos(stream), state.nowNanos + SWEEP_NANOS));
+            }
+        }
+    }
+
+    private void withdraw(StreamState stream) {
+        if (offered.remove(stream) && stream.end > 0) {
+            forgottenNanos = Math.max(forgottenNanos, stream.archivedNanos);
+        }
+    }
+
+    private long expiryNanos(StreamState stream) {
+        return stream.retiredNanos + state.settings.retain().toNanos();
+    }
+
+    long nextWakeNanos() {
+        return sweepNanos;
+    }
+}

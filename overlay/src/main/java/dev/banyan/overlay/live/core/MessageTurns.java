@@ -1,0 +1,82 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+/**
+ * Limits how many messages a subscription receives in part at the same time, so that its reader can reassemble all of them. It does
+ * nothing while the subscription reads few streams.
+ */
+final class MessageTurns {
+    /** The default of {@code banyan.topic.unfinished-limit}. */
+    private static final long UNFINISHED_BYTES = 64L << 20;
+
+    private static final int MESSAGES_PER_WINDOW = 4;
+
+    private final int limit;
+
+    /** Cursors that may be inside a message, with the boundary at which their turn ends, if it is known. */
+    private final LinkedHashMap<Cursor, Long> begun = new LinkedHashMap<>();
+
+    private final LinkedHashSet<Cursor> waiting = new LinkedHashSet<>();
+
+    MessageTurns(LiveSettings settings) {
+        // As many again may have begun before the limit applied, and one complete message may overtake.
+        long fit = UNFINISHED_BYTES * MESSAGES_PER_WINDOW / settings.windowBytes();
+        this.limit = (int) Math.max(1, (fit - 1) / 2);
+    }
+
+    /** Returns how many of these bytes the cursor takes now; with 0, it waits for {@link #next}. */
+    int take(Cursor cursor, int bytes, int streamCount) {
+        if (streamCount <= limit && begun.isEmpty()) {
+            return bytes;
+        }
+        if (cursor.offset + bytes == cursor.stream.last.offset()) {
+            remove(cursor);
+            return bytes;
+        }
+        if (!begun.containsKey(cursor) && (begun.size() >= limit || !waiting.isEmpty())) {
+            waiting.add(cursor);
+            return 0;
+        }
+        long end = begun.getOrDefault(cursor, StreamPosition.UNKNOWN);
+        if (end <= cursor.offset) {
+            end = cursor.stream.boundaryAfter(cursor.offset);
+        }
+        if (end > cursor.offset && end <= cursor.offset + bytes) {
+            begun.remove(cursor);
+            return (int) (end - cursor.offset);
+        }
+        begun.put(cursor, end);
+        return bytes;
+    }
+
+    /** Admits a waiting cursor if there is a free turn, or if the reader is idle and the cursor's message is complete. */
+    @Nullable
+    Cursor next(boolean idle) {
+        if (waiting.isEmpty() || (begun.size() >= limit && !idle)) {
+            return null;
+        }
+        for (Cursor cursor : waiting) {
+            if (begun.size() < limit || cursor.stream.last.offset() > cursor.offset) {
+                admit(cursor);
+                return cursor;
+            }
+        }
+        return null;
+    }
+
+    boolean isWaiting(Cursor cursor) {
+        return waiting.contains(cursor);
+    }
+
+    void admit(Cursor cursor) {
+        waiting.remove(cursor);
+        begun.put(cursor, StreamPosition.UNKNOWN);
+    }
+
+    void remove(Cursor cursor) {
+        waiting.remove(cursor);
+        begun.remove(cursor);
+    }
+}

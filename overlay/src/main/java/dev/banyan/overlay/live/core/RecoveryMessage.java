@@ -1,0 +1,138 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.List;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Optional;
+/**
+ * What neighbours exchange so that subscriptions catch up after an outage. Older nodes skip these messages. Times travel as ages,
+ * so clocks need not agree.
+ */
+public sealed interface RecoveryMessage {
+    /** The largest age, which stands for "never". */
+    long AGE_NANOS_MAX = 1L << 60;
+
+    /** The maximum number of marks in a {@link History}. */
+    int MARKS_MAX = 64;
+
+    /** Dispatches on the kind. */
+    void accept(Visitor visitor);
+
+    /** The message with this number was published at least so long ago. */
+    record Mark(long number, long ageNanos) {}
+
+    /**
+     * When the messages of a stream were published. Precedes its announcement and its topic's synchronization marker.
+     *
+     * @param dated the marks originate from the publisher, not only from relays
+     */
+    record History(StreamId stream, boolean dated, List<Mark> marks) implements RecoveryMessage {
+        public History {
+            marks = List.copyOf(marks);
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.history(this);
+        }
+    }
+
+    /**
+     * A stream has left the sender's stream table. Sent to the parent, and to children that want the topic.
+     */
+    record Retained(History history, StreamPosition last, EndCause cause, long ageNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.retained(this);
+        }
+    }
+
+    /**
+     * Asks for a retained stream. Answered by {@link Supply} or {@link Unavailable}.
+     */
+    record Fetch(StreamId stream, long fromNumber) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.fetch(this);
+        }
+    }
+
+    /**
+     * Offers a range under the sender's next alias. The receiver may grant credit, and always ends with a revocation.
+     */
+    record Supply(StreamId stream, int alias, StreamPosition low, long until) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.supply(this);
+        }
+    }
+
+    /**
+     * No member on the sender's side of the link has the requested messages.
+     */
+    record Unavailable(StreamId stream) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.unavailable(this);
+        }
+    }
+
+    /**
+     * From the root down: whether the tree covers the whole group.
+     *
+     * @param partial some member is cut off and may return
+     * @param ended the root has stopped publishing for good
+     * @param losses how often this root has interrupted all subscriptions
+     * @param lossAgeNanos the time since it last did
+     */
+    record Coverage(NodeId root, boolean partial, boolean ended, long losses, long lossAgeNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.coverage(this);
+        }
+    }
+
+    /**
+     * Towards the root: a member has been in another tree, or in none.
+     *
+     * @param forgottenAgeNanos age of the newest stream that it can no longer report, or {@link #AGE_NANOS_MAX}
+     */
+    record Absent(NodeId member, long ageNanos, long forgottenAgeNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.absent(this);
+        }
+    }
+
+    /**
+     * From parent to child: subscriptions may have missed messages.
+     *
+     * @param member only in the subtree of this member
+     * @param topic only of this topic
+     * @param hops how many more links it may cross, which ends it in a cycle of parents
+     */
+    record Interrupted(Optional<NodeId> member, Optional<String> topic, int hops) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.interrupted(this);
+        }
+    }
+
+    /** One method per kind. */
+    interface Visitor {
+        void history(History message);
+
+        void retained(Retained message);
+
+        void fetch(Fetch message);
+
+        void supply(Supply message);
+
+        void unavailable(Unavailable message);
+
+        void coverage(Coverage message);
+
+        void absent(Absent message);
+
+        void interrupted(Interrupted message);
+    }
+}

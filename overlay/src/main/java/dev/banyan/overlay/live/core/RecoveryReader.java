@@ -1,0 +1,60 @@
+package dev.banyan.overlay.live.core;
+
+/** What each recovery message from a neighbour means to the parts of the machine. */
+record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) implements RecoveryMessage.Visitor {
+    @Override
+    public void history(RecoveryMessage.History message) {
+        StreamState stream = state.streams.get(message.stream());
+        if (stream == null) {
+            link.history = message;
+        } else if (!stream.local) {
+            stream.timeline.merge(message, state.nowNanos);
+        }
+    }
+
+    @Override
+    public void retained(RecoveryMessage.Retained message) {
+        StreamId id = message.history().stream();
+        link.refusedStreams.remove(id);
+        parts.endings().retainedTold(link, message);
+    }
+
+    @Override
+    public void fetch(RecoveryMessage.Fetch message) {
+        parts.fetches().requested(link, message);
+    }
+
+    @Override
+    public void supply(RecoveryMessage.Supply message) {
+        if (link.isNextPeerAlias(message.alias())) {
+            parts.fetches().supplied(link, message);
+        } else {
+            parts.neighbours()
+                    .fail(link, "stream " + message.stream() + " was supplied with the invalid alias " + message.alias());
+        }
+    }
+
+    @Override
+    public void unavailable(RecoveryMessage.Unavailable message) {
+        parts.fetches().unavailable(link, message.stream());
+    }
+
+    @Override
+    public void coverage(RecoveryMessage.Coverage message) {
+        parts.absences().told(link, message);
+    }
+
+    @Override
+    public void absent(RecoveryMessage.Absent message) {
+        if (link.isChild()) {
+            parts.absences().told(message);
+        }
+    }
+
+    @Override
+    public void interrupted(RecoveryMessage.Interrupted message) {
+        if (!link.isChild()) {
+            parts.absences().interrupt(message);
+        }
+    }
+}

@@ -1,0 +1,25 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.LinkedHashSet;
+import org.jspecify.annotations.Nullable;
+import java.util.LinkedHashMap;
+/** The search for the messages of one archived stream. */
+final class Search {
+    /** Local subscriptions that start reading when it ends. */
+    final LinkedHashSet<SubscriptionState> subscriptions = new LinkedHashSet<>();
+
+    /** Neighbours that wait for an answer, with the first message that each wants. */
+    final LinkedHashMap<PeerLink, Long> requests = new LinkedHashMap<>();
+
+    final LinkedHashSet<PeerLink> tried = new LinkedHashSet<>();
+
+    /** The neighbour whose answer or data is awaited. */
+    @Nullable
+    PeerLink asked;
+
+    /** The first message that the neighbours were asked for. */
+    long fromNumber = Long.MAX_VALUE;
+
+    /** Until then an offered range waits for memory. */
+    long roomDeadlineNanos;
+}

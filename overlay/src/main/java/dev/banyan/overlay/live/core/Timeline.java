@@ -1,0 +1,104 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+/**
+ * By when the messages of a stream had been published, on this node's clock. Every error makes a message look newer, so a
+ * subscription never skips one that was published after it became ready. Older marks are thinned out.
+ */
+final class Timeline {
+    private static final long RESOLUTION_NANOS = 10_000_000;
+
+    /** Two monotonic clocks drift apart by less than one part in so many. */
+    private static final int DRIFT = 1000;
+
+    private static final class Point {
+        long number;
+        long nanos;
+
+        Point(long number, long nanos) {
+            this.number = number;
+            this.nanos = nanos;
+        }
+    }
+
+    /** Ascending in both number and time. */
+    private final List<Point> points = new ArrayList<>(1);
+
+    private long newestUntilNanos = Long.MIN_VALUE;
+
+    /** The marks originate from the publisher. An older publisher or relay sends none. */
+    boolean dated;
+
+    long lastNumber() {
+        return points.isEmpty() ? 0 : points.get(points.size() - 1).number;
+    }
+
+    void reached(long number, long nowNanos) {
+        if (number <= lastNumber()) {
+            return;
+        }
+        if (nowNanos < newestUntilNanos) {
+            Point newest = points.get(points.size() - 1);
+            newest.number = number;
+            newest.nanos = nowNanos;
+        } else {
+            points.add(new Point(number, nowNanos));
+            newestUntilNanos = nowNanos + RESOLUTION_NANOS;
+            thin(nowNanos);
+        }
+    }
+
+    /** The last message that was certainly published before that time; 0 if none was. */
+    long numberBefore(long nanos) {
+        for (int i = points.size() - 1; i >= 0; i--) {
+            if (points.get(i).nanos < nanos) {
+                return points.get(i).number;
+            }
+        }
+        return 0;
+    }
+
+    void merge(RecoveryMessage.History history, long nowNanos) {
+        dated |= history.dated();
+        List<Point> all = new ArrayList<>(points);
+        for (RecoveryMessage.Mark mark : history.marks()) {
+            all.add(new Point(mark.number(), nowNanos - mark.ageNanos() + mark.ageNanos() / DRIFT));
+        }
+        all.sort(Comparator.comparingLong(point -> point.nanos));
+        points.clear();
+        for (Point point : all) {
+            if (point.number > lastNumber()) {
+                points.add(point);
+            }
+        }
+        newestUntilNanos = Long.MIN_VALUE;
+        thin(nowNanos);
+    }
+
+    RecoveryMessage.History history(StreamId stream, long nowNanos) {
+        List<RecoveryMessage.Mark> marks = new ArrayList<>(points.size());
+        for (Point point : points) {
+            marks.add(new RecoveryMessage.Mark(point.number, LiveState.age(point.nanos, nowNanos)));
+        }
+        return new RecoveryMessage.History(stream, dated, marks);
+    }
+
+    /** Removes the points whose neighbours are closest for their age, which preserves the end of a burst. */
+    private void thin(long nowNanos) {
+        while (points.size() > RecoveryMessage.MARKS_MAX) {
+            int densest = 1;
+            double least = Double.MAX_VALUE;
+            for (int i = 1; i < points.size() - 1; i++) {
+                double span = (double) (points.get(i + 1).nanos - points.get(i - 1).nanos);
+                double cost = span / (double) (1 + nowNanos - points.get(i).nanos);
+                if (cost < least) {
+                    least = cost;
+                    densest = i;
+                }
+            }
+            points.remove(densest);
+        }
+    }
+}
