@@ -14,8 +14,9 @@ import org.apache.pekko.stream.javadsl.Sink;
  * The log retains up to {@code banyan.live.window} bytes that some member has not yet received, so the slowest member
  * that is waited for limits the publisher's rate.
  *
- * <p>Stages complete in message order, on a small thread pool that all topics in the JVM share. Run blocking actions on
- * your own executor, with the {@code Async} methods of {@link CompletionStage}.
+ * <p>Stages complete in message order, one at a time. An action that blocks delays only the later stages of this publisher.
+ *
+ * <p>On a node with seeds that has not met another member yet, acknowledgements wait until it has, or until the topic has a local subscriber.
  *
  * @param <T> the type of the message values
  */

@@ -8,7 +8,10 @@ package dev.banyan.overlay;
  * @param number distinguishes the publishers of one incarnation
  */
 public record PublisherId(String node, long life, int number) {
-    @Override
+    /** Stands for no publisher, in the notices of a subscription; see {@link Delivery#marksInterruption}. */
+public static final PublisherId NONE = new PublisherId("", 0, 0);
+
+@Override
     public String toString() {
         return node + "#" + life + "/" + number;
     }

@@ -22,6 +22,7 @@ import java.util.function.LongSupplier;
  * @param treeListener receives the group's name and each change of its tree, on the event loop; must not block
  * @param giveUp stops the node, for the given reason; must not block
  * @param founder whether this node has no seeds and joins for the first time, so that no member can be older
+ * @param seeded whether this node has a seed other than itself
  * @param starved whether an edge node, or a tree neighbour of a core node, is persistently short of CPU time
  */
 public record GroupHost(
@@ -33,7 +34,7 @@ public record GroupHost(
         AtomicInteger publisherNumbers,
         BiConsumer<String, TreeEvent> treeListener,
         Consumer<String> giveUp,
-        boolean founder,
+        boolean founder, boolean seeded,
         LongSupplier nanoClock,
         BooleanSupplier starved) {
 

@@ -11,4 +11,7 @@ public interface IncomingStreams {
 
     /** Ends the subscription; deliveries that are under way may still come. A second call does nothing. */
     void cancel();
+
+/** Delivers all that this node has received, whatever was granted, and then closes the subscription. */
+void drain();
 }

@@ -14,8 +14,7 @@ import java.util.function.Supplier;
  * @param self the name of this member
  * @param members the names of all known members
  */
-record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members)
-        implements RecipientResolver {
+record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members, Supplier<Contact> contacts) implements RecipientResolver {
     @Override
     public List<String> named(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {
@@ -34,4 +33,9 @@ record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<Str
     public boolean isThisMember(String nameOrLabel) {
         return self.equals(nameOrLabel) || labels.isOwn(nameOrLabel);
     }
+
+@Override
+public Contact contact() {
+return contacts.get();
+}
 }

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.member;
 
+import java.util.concurrent.CompletableFuture;
+import dev.banyan.overlay.topic.RecipientResolver;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
@@ -94,6 +96,7 @@ public final class GroupMember implements Group {
     private final CompletionStage<Group> joined;
 
     private volatile long upLimitBitsPerSecond;
+private volatile boolean awaitsContact;
     /** The topic counters of earlier sessions. */
     private volatile Optional<TopicStats> earlierTopics = Optional.empty();
 
@@ -127,7 +130,8 @@ public final class GroupMember implements Group {
         this.members = new MemberList(state.tables(), () -> session().known());
         this.labels = new MemberLabels(state.tables());
         labels.write(settings.labels());
-        this.addressees = new GroupAddressees(self, labels, this::memberNames);
+        this.awaitsContact = host.seeded();
+this.addressees = new GroupAddressees(self, labels, this::memberNames, this::contact);
         this.roundTrips = new RoundTrips(state.questions(), this::context);
         this.surveys = new Surveys(state.questions(), members, this::session);
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
@@ -146,7 +150,9 @@ public final class GroupMember implements Group {
             if (event instanceof OverlayEvent.ParentChanged changed
                     && changed.to().isEmpty()) {
                 deployments.becameRoot();
-            }
+            } else if (event instanceof OverlayEvent.ParentChanged || event instanceof OverlayEvent.ChildAttached) {
+awaitsContact = false;
+}
         });
         this.joined = Callbacks.handOver(lifecycle.placed().thenApply(done -> this));
     }
@@ -170,7 +176,19 @@ public final class GroupMember implements Group {
         return member;
     }
 
-    private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
+    private RecipientResolver.Contact contact() {
+if (!awaitsContact) {
+return RecipientResolver.Contact.ESTABLISHED;
+}
+return lifecycle.isLeft() ? RecipientResolver.Contact.MISSED : RecipientResolver.Contact.AWAITED;
+}
+
+/** See {@link Topics#finishListeners}. */
+public CompletableFuture<?> finishListeners() {
+return topics.finishListeners();
+}
+
+private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
         TransferWiring wiring = new TransferWiring(
                 group,
                 services.transfers(),

@@ -83,7 +83,8 @@ final class NodeShutdown {
         stopDeployments();
         // First, so that senders are notified.
         node.services().hooks().close();
-        await(
+        CompletableFuture<?> listeners = CompletableFuture.allOf(node.groups().stream().map(GroupMember::finishListeners).toArray(CompletableFuture<?>[]::new));
+await(
                 "leave its groups",
                 CompletableFuture.allOf(node.groups().stream()
                         .map(group -> group.lifecycle().stop().toCompletableFuture())
@@ -95,7 +96,8 @@ final class NodeShutdown {
                 node.services().transfers().abandonAll(),
                 ABANDON_TIME);
         node.groups().forEach(group -> group.lifecycle().abandon());
-        node.mail().stop();
+        await("let its topic listeners handle the received messages", listeners, settings.closeTimeout());
+node.mail().stop();
         node.links().close();
         await("leave the cluster", node.control().leave(), settings.closeTimeout());
         stopThreads();

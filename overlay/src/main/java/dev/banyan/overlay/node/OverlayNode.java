@@ -547,7 +547,7 @@ public final class OverlayNode implements Overlay {
                             && settings.seeds().isEmpty()
                             && state.map(StateDirectory::members)
                                     .orElse(List.of())
-                                    .isEmpty(),
+                                    .isEmpty(), settings.edge().isEdge() || settings.seeds().stream().anyMatch(seed -> !seed.equals(present.address())),
                     clock,
                     // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
                     cluster.isPresent() ? links::hasStarvedNeighbour : clock::isStarved);

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
@@ -99,7 +100,7 @@ final class FlowSubscription<T> implements Flow.Subscription {
         Demanded(TopicWiring wiring, TopicCodec<T> codec, SubscribeOptions options, Runnable wakeUp) {
             wake = wakeUp;
             reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, wakeUp);
-            reader.open(options);
+            reader.open(ListenOptions.of(options));
         }
 
         @Override

@@ -1,7 +1,8 @@
 package dev.banyan.overlay.topic;
 
+import java.util.Optional;
 import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import java.util.Objects;
@@ -17,17 +18,24 @@ import org.slf4j.LoggerFactory;
 final class ListenerSubscription<T> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSubscription.class);
 
-    private final TopicWiring wiring;
+    /** The subscription whose listener the thread is calling. */
+private static final ThreadLocal<@Nullable Subscription> CALLING = new ThreadLocal<>();
+
+private final TopicWiring wiring;
     private final BiConsumer<String, Delivery<T>> listener;
     private final SubscriptionReader<T> reader;
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final boolean inEventLoop;
-    private volatile boolean cancelled;
+    private final Optional<BiConsumer<Delivery<?>, Exception>> errorHandler;
+private volatile boolean cancelled;
+
+
 
     private ListenerSubscription(
-            TopicWiring wiring, TopicCodec<T> codec, boolean inEventLoop, BiConsumer<String, Delivery<T>> listener) {
+            TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, boolean inEventLoop, BiConsumer<String, Delivery<T>> listener) {
         this.wiring = wiring;
         this.listener = listener;
+this.errorHandler = options.errorHandler();
         this.inEventLoop = inEventLoop;
         this.reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, this::wake);
     }
@@ -36,10 +44,11 @@ final class ListenerSubscription<T> implements Subscription {
     static <T> Subscription start(
             TopicWiring wiring,
             TopicCodec<T> codec,
-            SubscribeOptions options,
+            ListenOptions options,
             BiConsumer<String, Delivery<T>> listener) {
-        ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, false, listener);
-        subscription.reader.open(options);
+        ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, false, listener);
+subscription.reader.open(options);
+wiring.listeners().add(subscription);
         subscription.wake();
         return subscription;
     }
@@ -48,9 +57,9 @@ final class ListenerSubscription<T> implements Subscription {
     static <T> Subscription startInEventLoop(
             TopicWiring wiring,
             TopicCodec<T> codec,
-            SubscribeOptions options,
+            ListenOptions options,
             BiConsumer<String, Delivery<T>> listener) {
-        ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, true, listener);
+        ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, true, listener);
         // The reader goes to sleep before it subscribes, so that no delivery is made on this thread. The lock keeps the
         // event loop out until the reader is open.
         synchronized (subscription.reader) {
@@ -102,13 +111,37 @@ final class ListenerSubscription<T> implements Subscription {
         reader.end();
     }
 
-    /** Tells all there is. The reader has this called again when there is more, never before this has returned. */
+    @Override
+public CompletionStage<Done> drain() {
+reader.drain();
+return ended;
+}
+
+/** The node is stopping. Returns the end of the listener, unless it is the one that stops the node. */
+Optional<CompletableFuture<Done>> stopping() {
+reader.takeBacklog();
+return Optional.of(ended).filter(any -> !equals(CALLING.get()));
+}
+
+private void deliver(Delivery<T> delivery) {
+try {
+listener.accept(reader.topic(), delivery);
+} catch (Exception e) {
+if (errorHandler.isEmpty()) {
+throw e;
+}
+errorHandler.get().accept(delivery, e);
+}
+}
+
+/** Tells all there is. The reader has this called again when there is more, never before this has returned. */
     private void work() {
+CALLING.set(this);
         try {
             while (!cancelled) {
                 Delivery<T> next = reader.next();
                 if (next != null) {
-                    listener.accept(reader.topic(), next);
+                    deliver(next);
                 } else if (reader.isClosed()) {
                     break;
                 } else {
@@ -122,7 +155,9 @@ final class ListenerSubscription<T> implements Subscription {
                     wiring.topic(),
                     e);
             end(e);
-        }
+        } finally {
+CALLING.set(null);
+}
     }
 
     /** The application's stages never complete on the event loop. */
@@ -135,7 +170,8 @@ final class ListenerSubscription<T> implements Subscription {
     }
 
     private void release(@Nullable Throwable failure) {
-        reader.close();
+        wiring.listeners().remove(this);
+reader.close();
         if (failure == null) {
             ended.complete(Done.getInstance());
         } else {

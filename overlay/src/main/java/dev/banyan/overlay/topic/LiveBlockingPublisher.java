@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Headers;
@@ -25,10 +26,9 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
     private final LivePublisher<T> publisher;
     private final LongSupplier nanoClock;
 
-    LiveBlockingPublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options) {
-        // Its stages only wake blocked threads. Completing them directly saves a hand-off, and works even if the
-        // blocked threads are those of the callback pool.
-        this.publisher = new LivePublisher<>(wiring, codec, options, Runnable::run);
+    LiveBlockingPublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement) {
+        // Its stages only wake blocked threads. Completing them directly saves a hand-off.
+        this.publisher = new LivePublisher<>(wiring, codec, options, requirement, Runnable::run);
         this.nanoClock = wiring.runtime().nanoClock();
     }
 

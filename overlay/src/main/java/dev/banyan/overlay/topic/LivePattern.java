@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SubscribeOptions;
@@ -33,13 +34,23 @@ final class LivePattern<T> implements TopicPattern<T> {
 
     @Override
     public Source<TopicDelivery<T>, Subscription> subscribe(SubscribeOptions options) {
+return subscribe(ListenOptions.of(options));
+}
+
+@Override
+public Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
         return Source.fromGraph(
                 new SubscriptionStage<T, TopicDelivery<T>>(wiring, codec, checked(options), TopicDelivery::new));
     }
 
     @Override
     public Subscription listen(SubscribeOptions options, Consumer<? super TopicDelivery<T>> listener) {
-        Objects.requireNonNull(listener, "listener");
+        return listen(ListenOptions.of(options), listener);
+}
+
+@Override
+public Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener) {
+Objects.requireNonNull(listener, "listener");
         return start(options, (topic, delivery) -> listener.accept(new TopicDelivery<>(topic, delivery)));
     }
 
@@ -55,16 +66,16 @@ final class LivePattern<T> implements TopicPattern<T> {
             SubscribeOptions options,
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap) {
-        return start(options, ListenerSubscription.dispatch(onMessage, onGap));
+        return start(ListenOptions.of(options), ListenerSubscription.dispatch(onMessage, onGap));
     }
 
-    private Subscription start(SubscribeOptions options, BiConsumer<String, Delivery<T>> listener) {
+    private Subscription start(ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
         return ListenerSubscription.start(wiring, codec, checked(options), listener);
     }
 
     /** A number taken from one topic would silently skip messages of the others. */
-    private SubscribeOptions checked(SubscribeOptions options) {
-        if (options.start() instanceof SubscribeOptions.Start.Number from && from.number() > 1) {
+    private ListenOptions checked(ListenOptions options) {
+        if (options.basic().start() instanceof SubscribeOptions.Start.Number from && from.number() > 1) {
             throw new OverlayException("cannot subscribe to pattern '" + pattern() + "' from message " + from.number()
                     + ": each publisher of each topic has its own numbers; use SubscribeOptions.from(1) and skip the"
                     + " messages that you have processed, or subscribe to each topic by name");

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
@@ -31,10 +32,14 @@ import org.jspecify.annotations.Nullable;
 
 /** A publisher on a live stream. Values are encoded by the threads that publish them; one short lock keeps their messages in order. */
 final class LivePublisher<T> implements Publisher<T> {
-    private final Object lock = new Object();
+    private static final Duration CONTACT_POLL = Duration.ofMillis(100);
+private static final String ALONE = "this node has not met another member of its group, so nobody has received it; check its seeds";
+
+private final Object lock = new Object();
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
     private final Ack ack;
+private final int minMembers;
     private final PublisherRecipients receivers;
     private final Duration timeout;
     private final Executor callbacks;
@@ -48,21 +53,22 @@ final class LivePublisher<T> implements Publisher<T> {
     private boolean receiptWanted;
 
     private boolean timerRuns;
+
+/** The latest acknowledgement, while it is withheld because nobody can have received the messages. */
+private @Nullable Runnable withheld;
+
     private Optional<String> over = Optional.empty();
     private @Nullable CompletableFuture<Done> closed;
 
     private final OutgoingStream stream;
     private final PublisherId id;
 
-    LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options) {
-        this(wiring, codec, options, new SerialExecutor(wiring.runtime().callbacks()));
-    }
-
     /** @param callbacks completes the stages, in order */
-    LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, Executor callbacks) {
+    LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement, Executor callbacks) {
         this.wiring = wiring;
         this.codec = codec;
-        this.ack = options.ack();
+        this.minMembers = requirement.minMembers();
+this.ack = minMembers > 0 ? Ack.ALL : options.ack();
         this.receivers = new PublisherRecipients(
                 options.receivers(), wiring.addressees(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
@@ -150,7 +156,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private CompletableFuture<Done> end(String why) {
         handOver(outbox.take());
         CompletableFuture<Done> done = new CompletableFuture<>();
-        if (outbox.number() > 0 && (ack == Ack.ALL || !outbox.isWritten())) {
+        if (outbox.number() > 0 && (ack == Ack.ALL || !outbox.isWritten() || withheld != null)) {
             CompletableFuture<Receipt> last = new CompletableFuture<>();
             last.whenComplete((receipt, failure) -> {
                 if (failure == null) {
@@ -319,7 +325,7 @@ final class LivePublisher<T> implements Publisher<T> {
                     receipts.takeOverdue(now),
                     waiting -> new OverlayException("no " + ack + " acknowledgement for message " + waiting.number()
                             + " of publisher " + name() + " within " + Durations.text(timeout)
-                            + "; the message was published and may still reach all subscribers"));
+                            + (withheld == null ? "; the message was published and may still reach all subscribers" : "; " + ALONE)));
             timerRuns = !receipts.isIdle();
             if (timerRuns) {
                 wiring.runtime().timer().after(Duration.ofNanos(receipts.nextDeadlineNanos() - now), this::late);
@@ -339,7 +345,33 @@ final class LivePublisher<T> implements Publisher<T> {
         }
     }
 
-    /** Once: whoever asks later still hears of what came first. */
+    /** Runs an acknowledgement, which covers all earlier ones, as soon as somebody can have received the messages. Under the lock. */
+private void acknowledge(Runnable acknowledgement) {
+RecipientResolver.Contact contact = wiring.addressees().contact();
+if (contact == RecipientResolver.Contact.ESTABLISHED || !audience.isEmpty()) {
+withheld = null;
+acknowledgement.run();
+} else if (contact == RecipientResolver.Contact.MISSED || (over.isPresent() && receipts.isIdle())) {
+fail(receipts.takeAll(), waiting -> new OverlayException("message " + waiting.number() + " of publisher " + name() + " is lost: " + ALONE));
+} else {
+if (withheld == null) {
+wiring.runtime().timer().after(CONTACT_POLL, this::retryWithheld);
+}
+withheld = acknowledgement;
+}
+}
+
+private void retryWithheld() {
+synchronized (lock) {
+Runnable acknowledgement = withheld;
+withheld = null;
+if (acknowledgement != null) {
+acknowledge(acknowledgement);
+}
+}
+}
+
+/** Once: whoever asks later still hears of what came first. */
     private void over(String why) {
         over = Optional.of(why);
         audience.ended("the publisher has stopped: " + why);
@@ -381,9 +413,7 @@ final class LivePublisher<T> implements Publisher<T> {
                 outbox.written(offset, wiring.runtime().nanoClock().getAsLong());
                 gatherOrHandOver();
                 if (ack == Ack.SENT) {
-                    complete(
-                            receipts.takeWritten(offset),
-                            next -> new Receipt(wiring.topic(), id, next.number(), Ack.SENT, 0, List.of(), false));
+                    acknowledge(() -> complete(receipts.takeWritten(offset), next -> new Receipt(wiring.topic(), id, next.number(), Ack.SENT, 0, List.of(), false)));
                 }
                 if (outbox.isHalfEmpty()) {
                     wakeWhoAwaitsRoom();
@@ -400,7 +430,11 @@ final class LivePublisher<T> implements Publisher<T> {
                     .map(LivePublisher.this::departed)
                     .toList();
             synchronized (lock) {
-                complete(
+                if (receipt.members() < minMembers) {
+fail(receipts.takeUpTo(receipt.number()), next -> new OverlayException("message " + next.number() + " of publisher " + name() + " has reached only " + receipt.members() + " of the " + minMembers + " required subscribing members"));
+return;
+}
+acknowledge(() -> complete(
                         receipts.takeUpTo(receipt.number()),
                         next -> new Receipt(
                                 wiring.topic(),
@@ -409,7 +443,7 @@ final class LivePublisher<T> implements Publisher<T> {
                                 Ack.ALL,
                                 receipt.members(),
                                 departed,
-                                !receipt.sameRoot()));
+                                !receipt.sameRoot())));
             }
         }
 

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
@@ -40,12 +42,22 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Publisher<T> publisher(PublisherOptions options) {
-        return new LivePublisher<>(wiring, codec, options);
+        return publisher(options, AckRequirement.none());
+}
+
+@Override
+public Publisher<T> publisher(PublisherOptions options, AckRequirement requirement) {
+return new LivePublisher<>(wiring, codec, options, requirement, new SerialExecutor(wiring.runtime().callbacks()));
     }
 
     @Override
     public BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
-        return new LiveBlockingPublisher<>(wiring, codec, options);
+        return blockingPublisher(options, AckRequirement.none());
+}
+
+@Override
+public BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
+return new LiveBlockingPublisher<>(wiring, codec, options, requirement);
     }
 
     @Override
@@ -61,20 +73,35 @@ final class LiveTopic<T> implements Topic<T> {
 
     @Override
     public Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options) {
+return subscribe(ListenOptions.of(options));
+}
+
+@Override
+public Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
         return Source.fromGraph(
                 new SubscriptionStage<T, Delivery<T>>(wiring, codec, options, (topic, delivery) -> delivery));
     }
 
     @Override
     public Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
-        Objects.requireNonNull(listener, "listener");
+        return listen(ListenOptions.of(options), listener);
+}
+
+@Override
+public Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener) {
+Objects.requireNonNull(listener, "listener");
         return ListenerSubscription.start(wiring, codec, options, (topic, delivery) -> listener.accept(delivery));
     }
 
     @Override
     public Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
-        GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
-        return onMessage(SubscribeOptions.latest(), onMessage, gap -> gaps.report(name(), gap));
+        return onMessage(ListenOptions.latest(), onMessage);
+}
+
+@Override
+public Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
+GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
+        return ListenerSubscription.start(wiring, codec, options, dispatch(onMessage, gap -> gaps.report(name(), gap)));
     }
 
     @Override
@@ -82,7 +109,7 @@ final class LiveTopic<T> implements Topic<T> {
             SubscribeOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap) {
-        return ListenerSubscription.start(wiring, codec, options, dispatch(onMessage, onGap));
+        return ListenerSubscription.start(wiring, codec, ListenOptions.of(options), dispatch(onMessage, onGap));
     }
 
     @Override
@@ -90,7 +117,7 @@ final class LiveTopic<T> implements Topic<T> {
             SubscribeOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap) {
-        return ListenerSubscription.startInEventLoop(wiring, codec, options, dispatch(onMessage, onGap));
+        return ListenerSubscription.startInEventLoop(wiring, codec, ListenOptions.of(options), dispatch(onMessage, onGap));
     }
 
     private static <T> BiConsumer<String, Delivery<T>> dispatch(

@@ -36,6 +36,14 @@ final class Reception<T> {
         final MessageReader reader;
         boolean ended;
 
+/** Whether messages from before the start time are still being skipped. */
+boolean early;
+
+/** The last number of the messages that are missing since the last skipped one, and the first; 0 if there are none. */
+long missingTo;
+
+long missingFrom;
+
         Reading(StreamId stream, MessageReader reader) {
             this.stream = stream;
             this.publisher = Publishers.idOf(stream);
@@ -55,6 +63,8 @@ final class Reception<T> {
     private final ArrayDeque<Delivery<T>> told = new ArrayDeque<>();
     private @Nullable Reading current;
     private String topic = "";
+private Map<PublisherId, Long> processed = Map.of();
+private Optional<Instant> since = Optional.empty();
     private long workedOffBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
@@ -74,7 +84,13 @@ final class Reception<T> {
         this.lostLimit = settings.lostLimit();
     }
 
-    /** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
+    /** Sets the messages that are not delivered: those up to these numbers and, of other publishers, those before a time. */
+void skip(Map<PublisherId, Long> numbers, Optional<Instant> before) {
+processed = numbers;
+since = before;
+}
+
+/** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
     long workedOffBytes() {
         return workedOffBytes;
     }
@@ -121,8 +137,8 @@ final class Reception<T> {
             MessageReader.Found found = reader.next();
             workedOffBytes += reader.position() - before;
             if (found == MessageReader.Found.MESSAGE) {
-                return message(reading, reader);
-            }
+                return reading.early ? first(reading, reader) : message(reading, reader);
+}
             if (found == MessageReader.Found.LOST) {
                 return missing(reading, reader.number(), Delivery.Gap.Reason.NO_ROOM);
             }
@@ -133,7 +149,25 @@ final class Reception<T> {
         return null;
     }
 
-    private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
+    /** Whether messages that are missing were published before the start time shows only with the message that follows them. */
+private @Nullable Delivery<T> first(Reading reading, MessageReader reader) {
+if (instant(reader.micros()).isBefore(since.orElseThrow())) {
+reading.missingTo = 0;
+return null;
+}
+endSkipping(reading);
+Optional.ofNullable(message(reading, reader)).ifPresent(told::add);
+return told.poll();
+}
+
+private void endSkipping(Reading reading) {
+if (reading.early && reading.missingTo > 0) {
+told.add(new Delivery.Gap<>(reading.publisher, reading.missingFrom, reading.missingTo, Delivery.Gap.Reason.RELEASED));
+}
+reading.early = false;
+}
+
+private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
         ByteBuffer body = reader.body();
         try {
             Headers headers = reader.hasHeaders()
@@ -186,7 +220,11 @@ final class Reception<T> {
         reading.ended = false;
         lost.remove(stream);
         long wanted = fromNumber == LiveEffect.StreamStarted.GO_ON ? at.number() + 1 : fromNumber;
-        // Whatever begins again, nothing is delivered twice.
+        if (known == null) {
+wanted = Math.max(wanted, processed.getOrDefault(reading.publisher, 0L) + 1);
+reading.early = since.isPresent() && !processed.containsKey(reading.publisher);
+}
+// Whatever begins again, nothing is delivered twice.
         goOn(reading, at, known == null ? wanted : known.reader.settled() + 1, Delivery.Gap.Reason.RELEASED);
     }
 
@@ -216,7 +254,10 @@ final class Reception<T> {
     }
 
     private void goOn(Reading reading, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
-        if (at.number() >= wantedFrom) {
+        if (at.number() >= wantedFrom && reading.early) {
+reading.missingFrom = reading.missingTo == 0 ? wantedFrom : reading.missingFrom;
+reading.missingTo = at.number();
+} else if (at.number() >= wantedFrom) {
             told.add(new Delivery.Gap<>(reading.publisher, wantedFrom, at.number(), reason));
         }
         reading.reader.begin(at.number(), wantedFrom);
@@ -229,6 +270,7 @@ final class Reception<T> {
             return;
         }
         reading.ended = true;
+endSkipping(reading);
         reading.reader.forgetUnfinished();
         boolean gone = cause == EndCause.LOST;
         told.add(new Delivery.PublisherEnded<>(
@@ -245,7 +287,17 @@ final class Reception<T> {
         }
     }
 
-    /** Nothing more is read. */
+    void interrupted() {
+topic = "";
+told.add(new Delivery.Gap<>(PublisherId.NONE, 1, 0, Delivery.Gap.Reason.RELEASED));
+}
+
+void replayEnded() {
+topic = "";
+told.add(new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED));
+}
+
+/** Nothing more is read. */
     void close() {
         readings.values().forEach(reading -> reading.reader.drop());
         current = null;

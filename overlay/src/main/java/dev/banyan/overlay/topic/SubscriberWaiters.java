@@ -78,4 +78,8 @@ final class SubscriberWaiters {
         }
         waiting.clear();
     }
+
+synchronized boolean isEmpty() {
+return members == 0;
+}
 }

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.topic;
 
+import java.util.Optional;
+import dev.banyan.overlay.ListenOptions;
+import java.util.Objects;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SubscribeOptions;
@@ -20,12 +23,14 @@ final class SubscriptionReader<T> {
     /** A grant is told when that part of the buffer has been worked off: the sender never runs dry. */
     private static final int GRANTS_PER_BUFFER = 4;
 
+private static final long BACKLOG_BYTES_MAX = 64L << 20;
+
     private final TopicWiring wiring;
     private final int bufferBytes;
     private final Inbox inbox;
     private final Reception<T> reception;
-    private @Nullable IncomingStreams incoming;
-    private long grantedBytes;
+    private volatile @Nullable IncomingStreams incoming;
+    private volatile long grantedBytes;
     private long grantedNanos;
 
     /**
@@ -40,9 +45,10 @@ final class SubscriptionReader<T> {
     }
 
     /** Subscribes. */
-    void open(SubscribeOptions options) {
+    void open(ListenOptions options) {
+reception.skip(options.processed(), options.startTime());
         incoming =
-                wiring.streams().subscribe(wiring.key(), start(options.start()), policy(options.slowPolicy()), inbox);
+                wiring.streams().subscribe(wiring.key(), start(options.basic().start()), policy(options.basic().slowPolicy()), inbox);
         grant();
     }
 
@@ -97,7 +103,7 @@ final class SubscriptionReader<T> {
 
     /** The topic of the delivery that {@link #next} has returned last. */
     String topic() {
-        return reception.topic();
+        return reception.topic().isEmpty() ? wiring.topic() : reception.topic();
     }
 
     /** Whether nothing more will come. */
@@ -110,7 +116,17 @@ final class SubscriptionReader<T> {
         inbox.closed("it was cancelled", false);
     }
 
-    private void grant() {
+    /** Has the subscription end after all that the node has received. Any thread, after {@link #open}. */
+void drain() {
+Objects.requireNonNull(incoming).drain();
+}
+
+/** Takes the node's backlog into the inbox, because the node is about to discard it. Any thread. */
+void takeBacklog() {
+Optional.ofNullable(incoming).ifPresent(open -> open.grant(grantedBytes + BACKLOG_BYTES_MAX));
+}
+
+private void grant() {
         long may = reception.workedOffBytes() + bufferBytes;
         if (incoming != null && isGrantDue(may - grantedBytes)) {
             grantedBytes = may;

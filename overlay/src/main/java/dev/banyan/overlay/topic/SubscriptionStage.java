@@ -2,7 +2,7 @@ package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import java.util.concurrent.CompletableFuture;
@@ -31,14 +31,14 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     private final SourceShape<E> shape = SourceShape.of(out);
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
-    private final SubscribeOptions options;
+    private final ListenOptions options;
     private final BiFunction<String, Delivery<T>, E> element;
 
     /** @param element takes the topic and the delivery */
     SubscriptionStage(
             TopicWiring wiring,
             TopicCodec<T> codec,
-            SubscribeOptions options,
+            ListenOptions options,
             BiFunction<String, Delivery<T>, E> element) {
         this.wiring = wiring;
         this.codec = codec;
@@ -68,7 +68,8 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
     private final class Logic extends GraphStageLogic implements Subscription {
         private final AsyncCallback<NotUsed> work = createAsyncCallback(unused -> work());
         private final AsyncCallback<NotUsed> end = createAsyncCallback(unused -> completeStage());
-        private final CompletableFuture<Done> ended = new CompletableFuture<>();
+        private final AsyncCallback<NotUsed> drain = createAsyncCallback(unused -> drainReader());
+private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final SubscriptionReader<T> reader;
 
         Logic(Attributes attributes) {
@@ -102,6 +103,16 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         }
 
         @Override
+public CompletionStage<Done> drain() {
+drain.invoke(NotUsed.getInstance());
+return ended;
+}
+
+private void drainReader() {
+reader.drain();
+}
+
+@Override
         public void preStart() {
             reader.open(options);
         }

@@ -23,7 +23,7 @@ record TopicRuntime(
         LongSupplier microClock, LongSupplier nanoClock, Timer timer, Executor callbacks, Executor listeners) {
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final int NANOS_PER_MICRO = 1_000;
-    private static final int IDLE_SECONDS = 10;
+    
 
     /** Runs something later. */
     interface Timer {
@@ -38,28 +38,7 @@ record TopicRuntime(
     /** The clocks of this machine, and threads that all topics of this JVM share. */
     static TopicRuntime of(LongSupplier nanoClock) {
         return new TopicRuntime(
-                TopicRuntime::micros, nanoClock, TopicRuntime::after, Callbacks.POOL, ListenerThreads.POOL);
-    }
-
-    /**
-     * Not the JDK's common pool: it has one thread where there are two processors, and what an application does here must not stop
-     * others. Each publisher has at most one task in the line.
-     */
-    private static final class Callbacks {
-        static final ThreadPoolExecutor POOL = pool();
-
-        private static ThreadPoolExecutor pool() {
-            int threads = Math.max(2, Runtime.getRuntime().availableProcessors());
-            ThreadPoolExecutor pool = new ThreadPoolExecutor(
-                    threads,
-                    threads,
-                    IDLE_SECONDS,
-                    TimeUnit.SECONDS,
-                    new LinkedBlockingQueue<>(),
-                    new DefaultThreadFactory("banyan-topics", true));
-            pool.allowCoreThreadTimeOut(true);
-            return pool;
-        }
+                TopicRuntime::micros, nanoClock, TopicRuntime::after, ListenerThreads.POOL, ListenerThreads.POOL);
     }
 
     private static long micros() {
@@ -70,7 +49,7 @@ record TopicRuntime(
     @SuppressWarnings("FutureReturnValueIgnored") // the task is cancelled through the stage that triggers it
     private static Runnable after(Duration delay, Runnable task) {
         CompletableFuture<Boolean> due = new CompletableFuture<>();
-        due.thenRunAsync(task, Callbacks.POOL);
+        due.thenRunAsync(task, ListenerThreads.POOL);
         due.completeOnTimeout(true, delay.toNanos(), TimeUnit.NANOSECONDS);
         return () -> due.cancel(false);
     }

@@ -1,11 +1,13 @@
 package dev.banyan.overlay.topic;
 
+import java.util.Set;
 import dev.banyan.overlay.live.LiveStreams;
 
 /**
  * What the publishers and subscriptions of a topic use.
  *
  * @param topic its name, or the text of a pattern
+ * @param listeners the group's listeners that run on threads of their own
  * @param key what to subscribe to: the name, or the pattern's key
  */
 record TopicWiring(
@@ -14,13 +16,4 @@ record TopicWiring(
         TopicSettings settings,
         TopicRuntime runtime,
         RecipientResolver addressees,
-        String key) {
-    TopicWiring(
-            String topic,
-            LiveStreams streams,
-            TopicSettings settings,
-            TopicRuntime runtime,
-            RecipientResolver addressees) {
-        this(topic, streams, settings, runtime, addressees, topic);
-    }
-}
+        Set<ListenerSubscription<?>> listeners, String key) {}

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.topic;
 
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
@@ -20,6 +23,7 @@ public final class Topics {
     private final TopicSettings settings;
     private final TopicRuntime runtime;
     private final RecipientResolver addressees;
+private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeySet();
 
     /**
      * @param group its name
@@ -47,7 +51,12 @@ public final class Topics {
         this.addressees = addressees;
     }
 
-    /** What the topics of the group take at this node. */
+    /** Call before the node leaves. The result completes when it has left and the listeners have handled all that it had received. */
+public CompletableFuture<?> finishListeners() {
+return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.stopping().stream()).toArray(CompletableFuture<?>[]::new)).handle((done, failure) -> done);
+}
+
+/** What the topics of the group take at this node. */
     public CompletionStage<TopicStats> stats() {
         return streams.use()
                 .thenApply(use -> new TopicStats(
@@ -82,7 +91,7 @@ public final class Topics {
             throw new OverlayException(
                     "invalid topic name '" + name + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees), codec);
+        return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees, listeners, name), codec);
     }
 
     /**
@@ -98,6 +107,6 @@ public final class Topics {
             throw new OverlayException(
                     "invalid topic pattern '" + pattern + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LivePattern<>(new TopicWiring(pattern, streams, settings, runtime, addressees, filter.key()), codec);
+        return new LivePattern<>(new TopicWiring(pattern, streams, settings, runtime, addressees, listeners, filter.key()), codec);
     }
 }

@@ -219,6 +219,11 @@ final class FakeStreams implements LiveStreams {
         }
 
         @Override
+public void drain() {
+listener.closed("it was drained", false);
+}
+
+@Override
         public void cancel() {
             synchronized (FakeStreams.this) {
                 cancelled = true;
