@@ -120,7 +120,7 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             paramLabel = "NAME",
             split = ",",
             defaultValue = "banyan,tcp-tree,jgroups,nats",
-            description = "Systems to measure, in this order; aeron and pekko are also available (default:"
+            description = "Systems to measure, in this order; aeron, pekko, banyan-durable and nats-jetstream are also available (default:"
                     + " ${DEFAULT-VALUE}).")
     private List<String> contestants = List.of();
 

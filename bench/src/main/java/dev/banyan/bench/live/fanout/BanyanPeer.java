@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.fanout;
 
+import dev.banyan.overlay.Topic;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.member.BenchMember;
@@ -16,7 +17,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** A core node that publishes, or an edge node that subscribes. The tree forms itself. */
-public final class BanyanPeer implements Peer {
+public class BanyanPeer implements Peer {
     private static final Duration AUDIENCE_TIME = Duration.ofSeconds(60);
 
     private @Nullable BenchMember member;
@@ -45,7 +46,8 @@ public final class BanyanPeer implements Peer {
                                 "edge",
                                 "banyan.edge-seeds",
                                 List.of(seat.publisherHost() + ":" + seat.port())));
-        member = BenchMember.start("node-" + seat.index(), List.of(), settings);
+        settings.putAll(settings(seat));
+member = BenchMember.start("node-" + seat.index(), List.of(), settings);
         member.join();
         return Wire.object();
     }
@@ -54,7 +56,7 @@ public final class BanyanPeer implements Peer {
     public void connect(List<JsonNode> all) {
         BenchMember own = Objects.requireNonNull(member);
         if (Objects.requireNonNull(seat).publishes()) {
-            publisher = own.topic().publisher();
+            publisher = publisher(own.topic());
             BenchMember.await(publisher.awaitSubscribers(all.size() - 1, AUDIENCE_TIME), "waiting for subscribers");
             outgoing = new Outgoing(publisher);
         } else {
@@ -67,14 +69,24 @@ public final class BanyanPeer implements Peer {
         }
     }
 
-    private void received(Delivery.Message<byte[]> message) {
+    Map<String, Object> settings(Seat own) {
+return Map.of();
+}
+
+Publisher<byte[]> publisher(Topic<byte[]> topic) {
+return topic.publisher();
+}
+
+
+
+private void received(Delivery.Message<byte[]> message) {
         Objects.requireNonNull(receiver).received(ByteBuffer.wrap(message.value()), 0);
     }
 
     @Override
     // The buffer is allocated here or by the benchmark, with an array of its own.
     @SuppressWarnings("ByteBufferBackingArray")
-    public void publish(ByteBuffer message) {
+    public void publish(ByteBuffer message) throws Exception {
         Objects.requireNonNull(outgoing).publish(message.array());
     }
 

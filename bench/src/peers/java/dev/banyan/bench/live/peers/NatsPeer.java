@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.peers;
 
+import io.nats.client.MessageHandler;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.fanout.Peer;
@@ -18,8 +19,8 @@ import org.jspecify.annotations.Nullable;
  * NATS as it is when nobody tunes it: a server in the middle, run by the publisher's process, which sends each subscriber a copy. It drops messages
  * for a subscriber that is too slow, and does not slow the publisher.
  */
-public final class NatsPeer implements Peer {
-    private static final String SUBJECT = "bench";
+public class NatsPeer implements Peer {
+    static final String SUBJECT = "bench";
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private @Nullable NatsServer server;
@@ -32,7 +33,7 @@ public final class NatsPeer implements Peer {
     public JsonNode open(Seat seat, JsonNode publisher, Receiver receiver) throws Exception {
         String address = publisher.path("address").asText();
         if (seat.publishes()) {
-            NatsServer started = NatsServer.start(Path.of(seat.directory()), seat.host());
+            NatsServer started = NatsServer.start(Path.of(seat.directory()), seat.host(), usesJetStream());
             server = started;
             address = started.address(PATIENCE);
         }
@@ -42,25 +43,36 @@ public final class NatsPeer implements Peer {
                 .noReconnect()
                 .build());
         connection = opened;
-        if (!seat.publishes()) {
-            Dispatcher dispatcher =
-                    opened.createDispatcher(message -> receiver.received(ByteBuffer.wrap(message.getData()), 0));
-            dispatcher.subscribe(SUBJECT);
-            opened.flush(PATIENCE); // the server has the subscription when it has answered
-        }
-        return Wire.object().put("address", address);
-    }
+        attach(opened, seat, message -> receiver.received(ByteBuffer.wrap(message.getData()), 0));
+opened.flush(PATIENCE); // the server has the subscription when it has answered
+return Wire.object().put("address", address);
+}
 
-    @Override
+boolean usesJetStream() {
+return false;
+}
+
+/** Prepares a new connection for publishing, or subscribes. */
+void attach(Connection opened, Seat seat, MessageHandler handler) throws Exception {
+if (!seat.publishes()) {
+opened.createDispatcher(handler).subscribe(SUBJECT);
+}
+}
+
+@Override
     public void connect(List<JsonNode> all) {
         // The server knows every subscriber that is open.
     }
 
     @Override
-    public void publish(ByteBuffer message) {
+    public void publish(ByteBuffer message) throws Exception {
         byte[] copy = new byte[message.remaining()];
         message.get(copy);
-        Objects.requireNonNull(connection).publish(SUBJECT, copy);
+        send(copy);
+}
+
+void send(byte[] copy) throws Exception {
+Objects.requireNonNull(connection).publish(SUBJECT, copy);
     }
 
     @Override

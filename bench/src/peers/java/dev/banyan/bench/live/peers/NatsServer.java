@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.peers;
 
+import java.util.ArrayList;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -30,11 +31,14 @@ final class NatsServer implements AutoCloseable {
      *
      * @param directory of this server alone, where it tells its port; made if it is missing
      */
-    static NatsServer start(Path directory, String host) throws IOException {
+    static NatsServer start(Path directory, String host, boolean jetStream) throws IOException {
         Files.createDirectories(directory);
         Path program = Programs.find(PROGRAM).orElseThrow(() -> new IOException(PROGRAM + " is not on the PATH"));
         List<String> command =
-                List.of(program.toString(), "--addr=" + host, "--port=-1", "--ports_file_dir=" + directory);
+                new ArrayList<>(List.of(program.toString(), "--addr=" + host, "--port=-1", "--ports_file_dir=" + directory));
+if (jetStream) {
+command.addAll(List.of("--jetstream", "--store_dir=" + directory));
+}
         return new NatsServer(
                 new ProcessBuilder(Tether.endsWithThisProcess(command))
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
