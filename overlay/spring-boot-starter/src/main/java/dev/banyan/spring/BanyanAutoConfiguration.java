@@ -1,5 +1,6 @@
 package dev.banyan.spring;
 
+import org.springframework.context.ConfigurableApplicationContext;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
@@ -35,7 +36,12 @@ public final class BanyanAutoConfiguration {
         return settings;
     }
 
-    /** These beans are never lazy, because a node receives and relays even if no bean refers to it. */
+    @Bean
+SubscriptionDrain banyanSubscriptionDrain(ConfigurableApplicationContext context) {
+return new SubscriptionDrain(context);
+}
+
+/** These beans are never lazy, because a node receives and relays even if no bean refers to it. */
     @Configuration(proxyBeanMethods = false)
     @Conditional(Switches.Enabled.class)
     @ConditionalOnMissingBean(Overlay.class)

@@ -1,5 +1,15 @@
 package dev.banyan.spring;
 
+import java.nio.file.Path;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.Subscription;
+import java.util.concurrent.CopyOnWriteArrayList;
+import dev.banyan.overlay.ListenOptions;
+import java.time.Duration;
+import dev.banyan.overlay.PublisherOptions;
+import org.junit.jupiter.api.io.TempDir;
+import dev.banyan.overlay.Topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
@@ -170,4 +180,23 @@ class BanyanAutoConfigurationTest {
                     assertThat(health(indicator)).startsWith("OUT_OF_SERVICE").contains("joining"));
         }
     }
+
+@Test
+void drainsADurableSubscriptionBeanBeforeItIsDestroyed(@TempDir Path state) {
+List<String> handled = new CopyOnWriteArrayList<>();
+String[] properties = {"banyan.state-directory=" + state, "banyan.topic.durable[0]=orders.>"};
+for (String value : List.of("first", "second")) {
+try (ConfigurableApplicationContext context = run(beans -> beans.registerBean(Subscription.class,
+() -> orders(beans).onMessage(ListenOptions.latest().withDurableName("billing"), message -> handled.add(message.value()))), properties)) {
+context.getBean(Subscription.class).waitUntilReady(Duration.ofMinutes(1));
+orders(context).blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1)).publishAndWait(value);
+}
+}
+
+assertThat(handled).containsExactly("first", "second");
+}
+
+private static Topic<String> orders(ConfigurableApplicationContext context) {
+return context.getBean(Group.class).topic("orders.new", TopicCodec.text());
+}
 }

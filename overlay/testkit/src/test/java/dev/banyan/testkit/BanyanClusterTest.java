@@ -1,5 +1,9 @@
 package dev.banyan.testkit;
 
+import java.util.concurrent.CompletableFuture;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.PublisherOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -208,4 +212,19 @@ class BanyanClusterTest {
                     .hasMessageContaining("a lists [a, b] instead of [a]");
         }
     }
+
+@Test
+@Tag("long")
+void aDurableTopicSurvivesAKill() {
+try (BanyanCluster cluster = cluster("a").withSettings((name, settings) -> settings.with("banyan.topic.durable", List.of("orders"))).start()) {
+cluster.group("a").topic("orders", TopicCodec.text()).blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1)).publishAndWait("kept");
+cluster.kill("a");
+cluster.start("a");
+
+CompletableFuture<String> last = new CompletableFuture<>();
+cluster.group("a").topic("orders", TopicCodec.text()).onMessage(ListenOptions.last(), message -> last.complete(message.value()));
+
+assertThat(last).succeedsWithin(PATIENCE).isEqualTo("kept");
+}
+}
 }
