@@ -468,7 +468,7 @@ acknowledge(() -> complete(
                 if (over.isEmpty()) {
                     over(reason);
                 }
-                OverlayException refusal = refusal(reason);
+                OverlayException refusal = refusal(withheld == null ? reason : reason + ", and " + ALONE);
                 fail(receipts.takeAll(), waiting -> refusal);
             }
         }
