@@ -148,7 +148,8 @@ public final class Enrolment {
             String key = ROOT + "." + entry.getKey();
             ConfigValue current = config.getValue(key);
             if ("reference.conf".equals(current.origin().resource())
-                    || current.unwrapped().equals("")) {
+                    || current.unwrapped().equals("")
+                    || current.unwrapped().equals(List.of())) {
                 changed = changed.withValue(key, ConfigValueFactory.fromAnyRef(entry.getValue(), ORIGIN));
             }
         }

@@ -140,7 +140,10 @@ public final class IdentityReset {
         NodeSetup.append(
                 file,
                 "Written by 'banyan node reset'. These values are chosen again when the node joins.",
-                NODE_SETTINGS.stream().map(key -> key + " = \"\"").toList());
+                Stream.concat(
+                                NODE_SETTINGS.stream().map(key -> key + " = \"\""),
+                                Stream.of("edge-seeds = []", "seed-nodes = []"))
+                        .toList());
     }
 
     /** The key goes first, because a join would reuse it. The empty directory marks a node that has yet to join. */

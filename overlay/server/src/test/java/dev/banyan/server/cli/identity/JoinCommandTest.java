@@ -13,6 +13,7 @@ import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.EnrolRequest;
+import dev.banyan.overlay.enrol.Enrolment;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.JoinToken;
@@ -31,10 +32,12 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
@@ -378,5 +381,19 @@ class JoinCommandTest {
         loseAddress("upgraded");
         assertThat(cluster.settings("upgraded").config().getString("banyan.link.host"))
                 .isEqualTo("127.0.0.1");
+    }
+
+    @Test
+    void aResetMachineJoinsAtItsNextStartWithTheCurrentSeeds() throws IOException {
+        String token = cluster.token();
+        cluster.join(token, "image").succeeds();
+        Path config = cluster.config("image");
+        Files.writeString(config, "banyan.edge-seeds = [\"127.0.0.1:1\"]", StandardOpenOption.APPEND);
+        TokenCluster.run("node", "reset", "--config", config.toString()).succeeds();
+
+        OverlaySettings settings = cluster.settings("image").withName("copy").withJoinToken(token);
+
+        assertThat(Enrolment.prepare(settings.config(), Map.of()).getStringList("banyan.edge-seeds"))
+                .containsAll(JoinToken.parse(token).issuer().addresses());
     }
 }
