@@ -40,8 +40,8 @@ public record DeploySettings(
         return new DeploySettings(
                 from.stream().map(CertificateNames::normalized).toList(),
                 commands,
-                receive.durationBetween(Duration.ofSeconds(1), Duration.ofHours(24), "health-interval"),
-                receive.intBetween(1, 100, "health-threshold"));
+                receive.durationBetween(Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
+                receive.intBetween(1, 100, "health-threshold", 3));
     }
 
     /** The key of a program in {@code banyan.receive}. */

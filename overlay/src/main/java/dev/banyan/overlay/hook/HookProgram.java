@@ -1,5 +1,6 @@
 package dev.banyan.overlay.hook;
 
+import java.util.stream.Stream;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.io.InputStream;
@@ -25,12 +26,10 @@ public final class HookProgram {
      * @param receive the section {@code banyan.receive}, whose key the error names
      */
     public static void check(Section receive) {
-        for (String key : List.of("hook", "health-check", "before-rollout", "before-switch", "after-healthy")) {
-            check(receive, key, HookSettings.command(receive, key));
-        }
-    }
+        Stream.concat(Stream.of("hook", "health-check"), HookSettings.LIFECYCLE_HOOKS.stream()).forEach(key -> check(receive, key, HookSettings.command(receive, key)));
+}
 
-    private static void check(Section receive, String key, List<String> command) {
+private static void check(Section receive, String key, List<String> command) {
         if (!command.isEmpty()) {
             String name = command.get(0);
             whyNot(name).ifPresent(why -> {

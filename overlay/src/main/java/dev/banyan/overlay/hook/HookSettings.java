@@ -13,6 +13,9 @@ import java.util.List;
  * @param timeout longest time that it may run
  */
 public record HookSettings(List<String> command, List<String> from, Duration timeout) {
+    /** The keys of the hooks that only deployments run. */
+    static final List<String> LIFECYCLE_HOOKS = List.of("before-rollout", "before-switch", "after-healthy");
+
     public HookSettings {
         command = List.copyOf(command);
         from = List.copyOf(from);
@@ -43,7 +46,7 @@ public record HookSettings(List<String> command, List<String> from, Duration tim
 
     /** Reads a program and its arguments; empty for none. */
     public static List<String> command(Section receive, String key) {
-        List<String> command = receive.texts(key);
+        List<String> command = LIFECYCLE_HOOKS.contains(key) ? receive.texts(key, List.of()) : receive.texts(key);
         if (!command.isEmpty() && command.get(0).isBlank()) {
             throw receive.bad(key, "must begin with a program, such as [\"/usr/local/bin/deploy\"], was " + command);
         }
