@@ -178,6 +178,16 @@ final class SimGroups {
         return group;
     }
 
+    /** As {@link #equidistant(long, int)}, with these settings of {@code banyan.live}. */
+    static SimGroup withLive(long seed, int fanOut, String live) {
+        Config config = ConfigFactory.parseString("banyan.live {" + live + "}").withFallback(CONFIG);
+        SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
+        SimGroup group =
+                new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
+        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        return group;
+    }
+
     static SimGroup withNice(long seed, int fanOut) {
         return withNice(seed, settings(fanOut), CALLER.getCallerClass());
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live;
 
+import java.util.ArrayDeque;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.tree.protocol.NodeId;
@@ -13,6 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /** The tree links of one group under the numbers by which the core knows them. On the group's event loop only. */
 final class LinkPorts {
+    /** Beyond this, frames go to the link regardless, which closes it if the peer does not read. */
+    private static final long BACKLOG_BYTES_MAX = 32L << 20;
+
+    private record Queued(int type, ByteBuf head, List<ByteBuf> parts, int bytes) {}
+
     /** One open link. */
     static final class Port {
         final int number;
@@ -21,9 +27,40 @@ final class LinkPorts {
         /** Unsent bytes as the core believes. */
         private long believedUnsent;
 
+        /** A new neighbour is told of more retained streams than a link accepts at once. Later frames queue behind these. */
+        private final ArrayDeque<Queued> backlog = new ArrayDeque<>(0);
+
+        private long backlogBytes;
+
         private Port(int number, Link link) {
             this.number = number;
             this.link = link;
+        }
+
+        boolean hasBacklog() {
+            return !backlog.isEmpty();
+        }
+
+        private void enqueue(Queued frame) {
+            backlog.add(frame);
+            backlogBytes += frame.bytes();
+            sendBacklog();
+        }
+
+        void sendBacklog() {
+            while (hasBacklog() && (link.writable() || backlogBytes > BACKLOG_BYTES_MAX)) {
+                Queued frame = backlog.remove();
+                backlogBytes -= frame.bytes();
+                link.send(frame.type(), frame.head(), frame.parts());
+            }
+        }
+
+        private void dropBacklog() {
+            for (Queued frame : backlog) {
+                frame.head().release();
+                frame.parts().forEach(ByteBuf::release);
+            }
+            backlog.clear();
         }
 
         NodeId peer() {
@@ -53,14 +90,25 @@ final class LinkPorts {
     }
 
     void close(int number) {
-        byNumber.remove(number);
+        Port port = byNumber.remove(number);
+        if (port != null) {
+            port.dropBacklog();
+        }
+    }
+
+    void dropBacklogs() {
+        byNumber.values().forEach(Port::dropBacklog);
     }
 
     void send(int number, LiveFrame frame) {
         Port port = byNumber.get(number);
         if (port != null) {
             for (ByteBuf payload : codec.encode(frame, port.link.version())) {
-                port.link.send(LiveCodec.LIVE_CONTROL, payload, List.of());
+                if (port.hasBacklog() || frame instanceof LiveFrame.Recovery) {
+                    port.enqueue(new Queued(LiveCodec.LIVE_CONTROL, payload, List.of(), payload.readableBytes()));
+                } else {
+                    port.link.send(LiveCodec.LIVE_CONTROL, payload, List.of());
+                }
             }
         }
     }
@@ -77,7 +125,12 @@ final class LinkPorts {
             return false;
         }
         port.believedUnsent += bytes;
-        port.link.send(LiveCodec.LIVE_DATA, LiveCodec.dataHeader(allocator, alias, from), parts);
+        ByteBuf header = LiveCodec.dataHeader(allocator, alias, from);
+        if (port.hasBacklog()) {
+            port.enqueue(new Queued(LiveCodec.LIVE_DATA, header, parts, bytes));
+        } else {
+            port.link.send(LiveCodec.LIVE_DATA, header, parts);
+        }
         return isFull(port);
     }
 
@@ -86,7 +139,7 @@ final class LinkPorts {
         for (Port port : List.copyOf(byNumber.values())) {
             if (isFull(port)) {
                 port.link.flush();
-                if (port.link.unsentBytes() < port.believedUnsent) {
+                if (port.link.unsentBytes() + port.backlogBytes < port.believedUnsent) {
                     then.accept(port);
                 }
             }
@@ -99,7 +152,7 @@ final class LinkPorts {
 
     /** Bytes that are unsent in truth; the core is told. */
     static long unsent(Port port) {
-        port.believedUnsent = port.link.unsentBytes();
+        port.believedUnsent = port.link.unsentBytes() + port.backlogBytes;
         return port.believedUnsent;
     }
 }

@@ -223,7 +223,8 @@ public final class LiveShell implements LiveStreams {
 
     /** The link can be given more. */
     public void linkDrained(int number) {
-        if (handling) {
+        LinkPorts.Port drained = ports.of(number);
+        if (handling && (drained == null || !drained.hasBacklog())) {
             // Within the flush of a full link, after which goesOn looks itself.
             return;
         }
@@ -232,6 +233,7 @@ public final class LiveShell implements LiveStreams {
         later(() -> {
             LinkPorts.Port port = ports.of(number);
             if (port != null && wiring.owner().streamsIfAny() != null) {
+                port.sendBacklog();
                 tell(drained(port));
             }
         });
@@ -344,6 +346,7 @@ public final class LiveShell implements LiveStreams {
             streams.close();
         }
         logs.discardAll();
+        ports.dropBacklogs();
         applications.end(reason, failure);
     }
 

@@ -95,6 +95,11 @@ since = before;
         return workedOffBytes;
     }
 
+    /** Drops no message for want of room. The stream protocol bounds how many arrive in part at a time. */
+    void neverDrop() {
+        unfinished.removeLimit();
+    }
+
     /** Bytes that are kept of messages that have come in part. */
     long unfinishedBytes() {
         return unfinished.heldBytes();

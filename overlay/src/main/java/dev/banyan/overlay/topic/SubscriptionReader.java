@@ -47,6 +47,9 @@ private static final long BACKLOG_BYTES_MAX = 64L << 20;
     /** Subscribes. */
     void open(ListenOptions options) {
 reception.skip(options.processed(), options.startTime());
+        if (policy(options.basic().slowPolicy()) == SlowPolicy.BLOCK) {
+            reception.neverDrop();
+        }
         incoming =
                 wiring.streams().subscribe(wiring.key(), start(options.basic().start()), policy(options.basic().slowPolicy()), inbox);
         grant();

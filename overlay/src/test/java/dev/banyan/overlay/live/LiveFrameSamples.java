@@ -1,5 +1,8 @@
 package dev.banyan.overlay.live;
 
+import dev.banyan.overlay.live.core.RecoveryMessage;
+import java.util.stream.Stream;
+import java.util.Collections;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
@@ -89,6 +92,19 @@ final class LiveFrameSamples {
                 new LiveFrame.Demoted(1, true),
                 new LiveFrame.Demoted(Integer.MAX_VALUE, false),
                 new LiveFrame.Leaving(SHORT_NODE)));
+        RecoveryMessage.History history = new RecoveryMessage.History(
+                LONG_STREAM, true, Collections.nCopies(RecoveryMessage.MARKS_MAX, new RecoveryMessage.Mark(MOST, MOST)));
+        Stream.of(
+                        new RecoveryMessage.History(STREAM, false, List.of()),
+                        new RecoveryMessage.Retained(history, FAR, EndCause.LOST, MOST),
+                        new RecoveryMessage.Fetch(STREAM, 1),
+                        new RecoveryMessage.Supply(STREAM, 3, StreamPosition.START, MOST),
+                        new RecoveryMessage.Unavailable(STREAM),
+                        new RecoveryMessage.Coverage(NODE, true, false, 2, MOST),
+                        new RecoveryMessage.Absent(NODE, 5, MOST),
+                        new RecoveryMessage.Interrupted(Optional.of(NODE), Optional.empty(), 255),
+                        new RecoveryMessage.Interrupted(Optional.empty(), Optional.of("news"), 0))
+                .forEach(message -> all.add(new LiveFrame.Recovery(message)));
         return all;
     }
 

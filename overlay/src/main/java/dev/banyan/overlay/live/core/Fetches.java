@@ -151,6 +151,19 @@ final class Fetches {
         }
         if (over) {
             giveUp(stream);
+        } else if (exhausted) {
+            suspendReaders(stream, search);
+        }
+    }
+
+    /** Readers that have all there is are told that the publisher is lost, and resume when the rest or a gap is certain. */
+    private void suspendReaders(StreamState stream, Search search) {
+        for (Cursor cursor : List.copyOf(stream.subscribers)) {
+            if (cursor.offset < stream.end && cursor.available() <= 0) {
+                SubscriptionState subscription = (SubscriptionState) cursor.outlet;
+                subscription.ended(state, cursor, stream.last, EndCause.LOST);
+                search.subscriptions.add(subscription);
+            }
         }
     }
 

@@ -96,7 +96,7 @@ final class SubscriptionState extends Outlet {
 
     /** Whether an ended stream has messages from after the subscription became ready. */
     boolean isPromised(StreamState stream) {
-        return lastBeforeReady(stream) < stream.lastOfAll.number();
+        return lostAt.containsKey(stream.id) || lastBeforeReady(stream) < stream.lastOfAll.number();
     }
 
     private long lastBeforeReady(StreamState stream) {
@@ -283,6 +283,10 @@ final class SubscriptionState extends Outlet {
 
     /** It has all of a stream, or missed it. */
     void ended(LiveState state, Cursor cursor) {
+        ended(state, cursor, cursor.stream.lastOfAll, cursor.stream.endCause);
+    }
+
+    void ended(LiveState state, Cursor cursor, StreamPosition last, EndCause cause) {
         StreamState stream = cursor.stream;
         stream.subscribers.remove(cursor);
         cursor.close();
@@ -297,8 +301,8 @@ final class SubscriptionState extends Outlet {
                 demotionTold = false;
             }
         }
-        if (stream.endCause == EndCause.LOST) {
-            lostAt.put(stream.id, stream.lastOfAll);
+        if (cause == EndCause.LOST) {
+            lostAt.put(stream.id, last);
             if (lostAt.size() > settings.tombstoneLimit()) {
                 lostAt.remove(lostAt.keySet().iterator().next());
             }
@@ -308,7 +312,7 @@ final class SubscriptionState extends Outlet {
             state.emit(gap);
         }
         cursors.remove(stream.id);
-        state.emit(new LiveEffect.StreamEnded(number, stream.id, stream.endCause));
+        state.emit(new LiveEffect.StreamEnded(number, stream.id, cause));
     }
 
     @Override

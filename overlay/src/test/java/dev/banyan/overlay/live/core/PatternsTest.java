@@ -173,6 +173,7 @@ class PatternsTest extends OneNode {
         core = withSettings("banyan.live.topic-limit = 1");
         core.rootChanged(++now, true);
         opensAChild(LINK, PEER);
+        reports(LINK, under(ME, PEER, 1));
         subscribes(1, TOPIC);
 
         assertThat(only(LiveFrame.class, reports(LINK, WANTED)))

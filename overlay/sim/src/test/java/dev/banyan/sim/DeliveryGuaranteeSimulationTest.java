@@ -1,0 +1,210 @@
+package dev.banyan.sim;
+
+import dev.banyan.overlay.live.core.SlowPolicy;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import java.util.SplittableRandom;
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.TopicFilter;
+import java.util.Optional;
+import dev.banyan.tree.sim.SimPartition;
+import java.time.Duration;
+import java.util.Map;
+import java.util.ArrayList;
+import dev.banyan.tree.sim.Simulation;
+import java.util.Set;
+import dev.banyan.overlay.live.core.StartAt;
+import java.util.TreeSet;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+/**
+ * The delivery guarantee, judged only by what applications published and received. Odd seeds have default limits and outages of up to
+ * a minute, and must lose nothing. Even seeds add restarts, and every second of them tiny limits; they must lose nothing silently.
+ */
+class DeliveryGuaranteeSimulationTest {
+    private static final long SECOND = 1_000_000_000L;
+    private static final List<String> TOPICS = List.of("a", "b", "c");
+    private static final String TINY = "window = 64 KiB, frozen-window = 64 KiB, minimum-window = 4 KiB, replay = 0,"
+            + " memory = 128 KiB, stream-limit = 4, topic-limit = 2, tombstone-limit = 8, retain = 10s";
+
+    private record Message(StreamId stream, long number, long nanos, SimPublisher publisher) {}
+
+    private final List<Message> messages = new ArrayList<>();
+    private final List<StreamId> open = new ArrayList<>();
+    private final List<SimPartition> partitions = new ArrayList<>();
+    private final Map<Long, Long> latestSince = new TreeMap<>();
+
+    /** Nobody can miss a node that was never part of the group, so only these crash. */
+    private final Set<NodeId> introduced = new TreeSet<>();
+
+    private SimGroup group;
+    private Simulation simulation;
+    private SplittableRandom random;
+    private boolean lossless;
+    private int members;
+    private int numbers;
+
+    static LongStream seeds() {
+        return SimGroups.seeds(1000);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aReadySubscriptionGetsEveryLaterMessageOrAGapOrAnInterruption(long seed) {
+        start(seed);
+        for (int step = 0; step < 24; step++) {
+            int node = random.nextInt(members);
+            if (!simulation.isFrozen(node)) {
+                act(node);
+            }
+            simulation.runFor(Duration.ofMillis(random.nextInt(random.nextInt(4) == 0 ? 3000 : 100)));
+        }
+        if (seed % 25 == 0) {
+            simulation.runUntil(Math.max(simulation.nowNanos(), 65 * SECOND));
+        }
+        partitions.forEach(simulation::heal);
+        long deadline = simulation.nowNanos() + 200 * SECOND;
+        do {
+            for (SimNode node : group.alive()) {
+                node.live().subscribers().forEach(reader -> group.pace(node.index(), reader.number, Long.MAX_VALUE));
+            }
+            simulation.runFor(Duration.ofSeconds(2));
+        } while (!faults().isEmpty() && simulation.nowNanos() < deadline);
+        assertThat(faults()).as(SimGroups.rerun(simulation)).isEmpty();
+    }
+
+    private void start(long seed) {
+        random = new SplittableRandom(seed);
+        lossless = seed % 2 == 1;
+        members = 3 + random.nextInt(3);
+        group = SimGroups.withLive(seed, 1 + random.nextInt(3), seed % 4 == 0 ? TINY : "");
+        simulation = group.simulation();
+        SimGroups.grown(group, members, Duration.ofMillis(500), 1, Duration.ofSeconds(2));
+        SimGroups.becomesOneTree(group, Duration.ofSeconds(30));
+        for (SimNode node : group.alive()) {
+            subscribe(node.index());
+            introduced.add(node.id());
+        }
+        simulation.runFor(Duration.ofSeconds(1));
+    }
+
+    private void act(int node) {
+        switch (random.nextInt(16)) {
+            case 0 -> SimGroups.freeze(simulation, node, random.nextLong(9 * SECOND));
+            case 1 -> partition();
+            case 2 -> partitions.forEach(simulation::heal);
+            case 3 -> subscribe(node);
+            case 4 -> hang(node);
+            case 5 -> restart(node);
+            case 6 -> open.add(group.openPublisher(node, topic(), ++numbers));
+            case 7, 8 -> open.forEach(this::publish);
+            default -> {
+                StreamId stream = group.openPublisher(node, topic(), ++numbers);
+                publish(stream);
+                group.closePublisher(stream);
+            }
+        }
+    }
+
+    private String topic() {
+        return TOPICS.get(random.nextInt(1 + random.nextInt(TOPICS.size())));
+    }
+
+    private void subscribe(int node) {
+        StartAt start = List.of(StartAt.LATEST, StartAt.LATEST, StartAt.EARLIEST, new StartAt(3)).get(random.nextInt(4));
+        long number = ++numbers;
+        if (start.isLatest()) {
+            latestSince.put(number, simulation.nowNanos());
+        }
+        String key = random.nextInt(5) == 0 ? new TopicFilter("*").key() : topic();
+        group.subscribe(node, number, key, start, random.nextBoolean() ? SlowPolicy.BLOCK : SlowPolicy.DEMOTE);
+    }
+
+    private void hang(int node) {
+        group.node(node).orElseThrow().live().subscribers().stream()
+                .findFirst()
+                .ifPresent(reader -> group.pace(node, reader.number, 0));
+    }
+
+    private void restart(int node) {
+        if (!lossless && introduced.remove(group.node(node).orElseThrow().id())) {
+            group.crash(node);
+            group.join(node, 0);
+            subscribe(node);
+            simulation.runFor(Duration.ofMillis(1));
+        }
+    }
+
+    private void partition() {
+        List<Integer> left = new ArrayList<>();
+        List<Integer> right = new ArrayList<>();
+        for (int i = 0; i < members; i++) {
+            (random.nextBoolean() ? left : right).add(i);
+        }
+        partitions.forEach(simulation::heal);
+        partitions.add(simulation.partition(left, right));
+    }
+
+    private void publish(StreamId stream) {
+        if (group.node(stream.publisher()).isEmpty() || simulation.isFrozen(SimNames.index(stream.publisher()))) {
+            return;
+        }
+        long nanos = simulation.nowNanos();
+        long number = group.published(stream) + 1;
+        group.publish(stream, 1, random.nextBoolean() ? 60_000 : 100, true);
+        simulation.runFor(Duration.ofMillis(1));
+        if (group.published(stream) == number) {
+            messages.add(new Message(stream, number, nanos, SimGroups.publisher(group, stream)));
+        }
+    }
+
+    private List<String> faults() {
+        List<String> faults = new ArrayList<>();
+        for (SimNode node : group.alive()) {
+            for (SimSubscriber reader : node.live().subscribers()) {
+                String who = node.id() + " subscription " + reader.number + ": ";
+                if (lossless && (reader.interruptedNanos() >= 0 || reader.wasCut())) {
+                    faults.add(who + "needless interruption");
+                }
+                if (reader.readySinceNanos() < 0 && !reader.wasCut()) {
+                    faults.add(who + "never ready");
+                }
+                for (Message message : messages) {
+                    if (!reader.wasCut() && reader.covers(message.stream().topic())) {
+                        fault(reader, message).ifPresent(fault -> faults.add(who + fault + " " + message.stream() + ":" + message.number()));
+                    }
+                }
+            }
+        }
+        for (Message message : messages) {
+            long subscribing = group.alive().stream()
+                    .filter(node -> node.live().subscribers().stream().anyMatch(reader -> reader.covers(message.stream().topic())))
+                    .count();
+            if (lossless && message.publisher().receipts().stream().anyMatch(receipt -> receipt.members() > subscribing)) {
+                faults.add("counted twice " + message.stream());
+            }
+        }
+        return faults;
+    }
+
+    private Optional<String> fault(SimSubscriber reader, Message message) {
+        long number = message.number();
+        SimSubscriber.Reading reading = reader.readings().get(message.stream());
+        boolean covered = reading != null && reading.first() <= number && number <= reading.last();
+        if (message.nanos() <= reader.readySinceNanos()) {
+            // A paused node prolongs the time for which a message is in transit.
+            boolean old = message.nanos() < latestSince.getOrDefault(reader.number, 0L) - 10 * SECOND;
+            return lossless && covered && old ? Optional.of("replay of") : Optional.empty();
+        }
+        if (reading != null && covered) {
+            boolean missed = reading.gaps().stream().anyMatch(gap -> gap.from() <= number && number <= gap.to());
+            return lossless && missed ? Optional.of("needless gap for") : Optional.empty();
+        }
+        SimPublisher publisher = message.publisher();
+        boolean succeeded = publisher.receipts().size() >= number || (lossless && publisher.failure().isEmpty());
+        return succeeded && reader.interruptedNanos() < message.nanos() ? Optional.of("silent loss of") : Optional.empty();
+    }
+}
