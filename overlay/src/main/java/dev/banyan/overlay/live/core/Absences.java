@@ -89,6 +89,19 @@ final class Absences {
         }
     }
 
+    /** An announced stream has found no room. If some of it is acknowledged already, nobody waits for those who miss it. */
+    void refused(PeerLink link, LiveFrame.StreamAnnounced stream) {
+        if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
+            link.refusedStreams.add(stream.stream());
+        }
+        if (stream.floor() > 0 && link.isChild()) {
+            lostHere();
+        } else if (stream.floor() > 0) {
+            interrupt(new RecoveryMessage.Interrupted(
+                    Optional.empty(), Optional.of(stream.stream().topic()), LiveFrame.Report.HEIGHT_MAX));
+        }
+    }
+
     /** This node has dropped the only trace of some messages. */
     private void lostHere() {
         state.involved = true;
@@ -260,7 +273,12 @@ final class Absences {
         if (state.root) {
             lead();
         }
-        boolean partial = (!state.root && parent == null) || (coverage != null && coverage.partial());
+        boolean detached = !state.root && (parent == null || (coverage != null && parent != coveredBy));
+        if (detached != state.detached) {
+            state.detached = detached;
+            fetches.retryAll();
+        }
+        boolean partial = detached || (coverage != null && coverage.partial());
         if (partial != state.partial) {
             state.partial = partial;
             if (partial) {

@@ -244,6 +244,9 @@ final class Endings {
                 // here.
                 state.send(channel.link, new LiveFrame.Ignored(channel.peerAlias));
             }
+            if (channel.link.recovers && (channel.peerHave > 0 || channel.most.offset() > 0)) {
+                addSource(stream, channel.link);
+            }
             channel.link.forget(channel);
         }
         reports.forget(stream);
@@ -274,10 +277,7 @@ final class Endings {
         }
         StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
         stream.timeline.merge(retained.history(), state.nowNanos);
-        stream.sources.removeIf(link -> !state.links.containsKey(link));
-        if (from.isChild() && !stream.sources.contains(from.number)) {
-            stream.sources.add(from.number);
-        }
+        addSource(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.retired) {
             stream.heardOf(retained.last());
@@ -295,6 +295,13 @@ final class Endings {
             state.archive.add(stream, retained.ageNanos());
             subscribers.owe(stream);
             announcer.offerToNeighbours(stream, from);
+        }
+    }
+
+    private void addSource(StreamState stream, PeerLink link) {
+        stream.sources.removeIf(number -> !state.links.containsKey(number));
+        if (link.isChild() && !stream.sources.contains(link.number)) {
+            stream.sources.add(link.number);
         }
     }
 

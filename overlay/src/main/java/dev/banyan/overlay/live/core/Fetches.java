@@ -30,12 +30,14 @@ final class Fetches {
     }
 
     void requested(PeerLink link, RecoveryMessage.Fetch fetch) {
-        StreamState stream = state.archive.get(fetch.stream());
+        StreamState stream = state.stream(fetch.stream());
         if (stream == null) {
             state.send(link, new RecoveryMessage.Unavailable(fetch.stream()));
             return;
         }
         Search search = stream.search();
+        // If the stream is still in the stream table, the request waits until it is archived.
+        search.requests.keySet().removeIf(other -> !state.isOpen(other));
         search.requests.put(link, fetch.fromNumber());
         state.touch(stream);
     }
@@ -221,7 +223,7 @@ final class Fetches {
         for (PeerLink link : List.copyOf(search.requests.keySet())) {
             long fromNumber = search.requests.getOrDefault(link, NOTHING);
             // If two neighbours ask each other, the child answers first.
-            boolean exhausted = search.asked == null || (search.asked == link && !link.isChild());
+            boolean exhausted = (search.asked == null && !(state.detached && link.isChild())) || (search.asked == link && !link.isChild());
             if (exhausted || has(stream, fromNumber)) {
                 search.requests.remove(link);
                 answer(stream, link, fromNumber);

@@ -18,6 +18,10 @@ final class Interests {
     /** The topics that this node receives on behalf of members that are cut off. */
     private final LinkedHashSet<TopicState> kept = new LinkedHashSet<>();
 
+    /** While a topic is refused, its subscriptions are interrupted at this interval. */
+    private static final long REMINDER_NANOS = 10_000_000_000L;
+
+    private long reminderNanos = Long.MAX_VALUE;
     private boolean anyRefused;
 
     private final LiveState state;
@@ -85,6 +89,7 @@ final class Interests {
         if (link.refusedTopics.size() < REFUSED_TOPICS_MAX) {
             link.refusedTopics.put(audience.topic(), audience);
             anyRefused = true;
+            reminderNanos = Math.min(reminderNanos, state.nowNanos + REMINDER_NANOS);
         }
     }
 
@@ -106,6 +111,24 @@ final class Interests {
             anyRefused = false;
             state.links.values().forEach(this::admitRefused);
         }
+        if (state.nowNanos >= reminderNanos) {
+            reminderNanos = Long.MAX_VALUE;
+            state.links.values().forEach(this::remind);
+        }
+    }
+
+    private void remind(PeerLink link) {
+        admitRefused(link);
+        for (String topic : link.refusedTopics.keySet()) {
+            reminderNanos = state.nowNanos + REMINDER_NANOS;
+            if (link.isChild()) {
+                interrupt(link, topic);
+            }
+        }
+    }
+
+    long nextWakeNanos() {
+        return reminderNanos;
     }
 
     private boolean hasRoom() {

@@ -326,6 +326,7 @@ public final class LiveCore {
         long next = Math.min(announcer.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootDuty.nextWakeNanos()));
         next = Math.min(next, Math.min(state.archive.nextWakeNanos(), fetches.nextWakeNanos()));
         next = Math.min(next, Math.min(absences.nextWakeNanos(), Math.min(roster.nextMoveNanos(), handOverNanos)));
+        next = Math.min(next, interests.nextWakeNanos());
         return Math.min(Math.min(next, state.timedNanos), state.memory.nextWakeNanos());
     }
 

@@ -121,8 +121,8 @@ final class LiveFrames {
                 state.send(link, new LiveFrame.Ignored(frame.alias()));
                 if (dead) {
                     parts.endings().answerForTheDead(link, frame.stream());
-                } else if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
-                    link.refusedStreams.add(frame.stream());
+                } else {
+                    parts.absences().refused(link, frame);
                 }
                 return;
             }

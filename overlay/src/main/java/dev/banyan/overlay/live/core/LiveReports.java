@@ -199,6 +199,9 @@ final class LiveReports {
             }
         }
         report.departed().forEach(this::departed);
+        if (report.topics().stream().anyMatch(audience -> child.refusedTopics.containsKey(audience.topic()))) {
+            roster.coveredBy(child.peer).forEach(member -> departed(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
+        }
         nameNewcomersThatDoNotCount(child, report.memberRecords());
     }
 

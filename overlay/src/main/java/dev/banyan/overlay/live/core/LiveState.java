@@ -65,6 +65,9 @@ final class LiveState {
     /** Some member is cut off from this node and may return. */
     boolean partial;
 
+    /** This node is not the root, and no parent has answered it yet. */
+    boolean detached;
+
     /** Until then, members that have returned may still be catching up. */
     long catchUpUntilNanos = NEVER;
 

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Comparator;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 import java.util.LinkedHashMap;
@@ -70,7 +72,14 @@ final class MessageTurns {
         return waiting.contains(cursor);
     }
 
-    void admit(Cursor cursor) {
+    /** Admits the waiting cursor that every other subscription would choose too. */
+    Cursor admitLowest() {
+        Cursor lowest = Collections.min(waiting, Comparator.comparing(cursor -> cursor.stream.id));
+        admit(lowest);
+        return lowest;
+    }
+
+    private void admit(Cursor cursor) {
         waiting.remove(cursor);
         begun.put(cursor, StreamPosition.UNKNOWN);
     }

@@ -214,7 +214,7 @@ final class SubscriptionState extends Outlet {
 
     /**
      * Returns whether a cursor stalls its stream only because it waits for its turn. If the messages that have begun are stalled
-     * too, it is admitted: they may be waiting for another subscription that began in a different order.
+     * too, one more is admitted: they may be waiting for another subscription that began in a different order.
      */
     boolean excuse(LiveState state, Cursor cursor) {
         if (!turns.isWaiting(cursor)) {
@@ -222,7 +222,7 @@ final class SubscriptionState extends Outlet {
         }
         boolean idle = state.nowNanos - deliveredNanos >= settings.slowGrace().toNanos() / 2;
         if (idle && roomBytes() > 0) {
-            turns.admit(cursor);
+            state.touch(turns.admitLowest().stream);
             deliveredNanos = state.nowNanos;
             return true;
         }
