@@ -249,6 +249,11 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
 
     @Override
     public void dial(int number, NodeId to, String dataAddress, long reservation, Optional<TreeMessage> request) {
+        if (SimNames.index(to) == node.index() && !to.equals(shell.id)) {
+            // A real node fails the handshake with its former incarnation's address.
+            shell.after(0, () -> node.group().linkClosed(shell.now(), number, "the peer has restarted", false));
+            return;
+        }
         At at = new At(number, shell.newLink(), to);
         links.add(at);
         shell.dial(at.link, at.index, new SimWire.Hello(shell.id, to, new LinkKind.Tree(reservation), request));

@@ -277,12 +277,15 @@ final class Endings {
         }
         StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
         stream.timeline.merge(retained.history(), state.nowNanos);
-        addSource(stream, from);
+        boolean isNewSource = addSource(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.retired) {
             stream.heardOf(retained.last());
             if (retained.cause() == EndCause.CLOSED) {
                 told(from, end);
+                if (from == state.parent) {
+                    forgetTold(new LiveFrame.Forget(id, EndCause.CLOSED));
+                }
             }
             return;
         }
@@ -295,14 +298,32 @@ final class Endings {
             state.archive.add(stream, retained.ageNanos());
             subscribers.owe(stream);
             announcer.offerToNeighbours(stream, from);
+        } else if (isNewSource) {
+            sourceFound(stream);
         }
     }
 
-    private void addSource(StreamState stream, PeerLink link) {
-        stream.sources.removeIf(number -> !state.links.containsKey(number));
-        if (link.isChild() && !stream.sources.contains(link.number)) {
-            stream.sources.add(link.number);
+    private void sourceFound(StreamState stream) {
+        state.touch(stream);
+        if (state.parent != null && !stream.isComplete()) {
+            announcer.offer(stream, state.parent);
         }
+    }
+
+    /** A closed stream that the parent has refused would stay for ever if neither its publisher nor the root attends to it. */
+    void forgetIfStranded(StreamState stream) {
+        if (stream.isEnded() && stream.endCause == EndCause.CLOSED && state.parent != null) {
+            Channel up = state.parent.channels.get(stream.id);
+            if (up != null && up.ignored && !stream.isPublishedBelow()) {
+                forget(stream);
+            }
+        }
+    }
+
+    /** Returns whether the link leads to a child that was not known to have the stream. */
+    private boolean addSource(StreamState stream, PeerLink link) {
+        stream.sources.removeIf(number -> !state.links.containsKey(number));
+        return link.isChild() && !stream.sources.contains(link.number) && stream.sources.add(link.number);
     }
 
     private StreamState newStream(StreamId id, TopicState topic) {
@@ -316,7 +337,12 @@ final class Endings {
     /** Whether an announcement is of a stream that is over. One that was lost returns if it {@code lives}. */
     boolean staysDead(StreamId id, boolean lives) {
         StreamState stream = state.archive.get(id);
-        return stream != null && (stream.endCause != EndCause.LOST || !lives);
+        if (stream == null) {
+            return !state.streams.containsKey(id)
+                    && state.archive.mayHaveDropped(id)
+                    && (!lives || id.publisher().equals(state.self));
+        }
+        return stream.endCause != EndCause.LOST || !lives;
     }
 
     /** Moves a lost stream back into the stream table, with its log if there is memory for it. */
@@ -340,13 +366,16 @@ final class Endings {
     }
 
     /** Tells a neighbour that speaks of a stream that is dead here. */
-    void answerForTheDead(PeerLink link, StreamId id) {
+    void answerForTheDead(PeerLink link, LiveFrame.StreamAnnounced announced) {
+        StreamId id = announced.stream();
         StreamState stream = state.archive.get(id);
-        if (stream != null) {
-            state.send(link, new LiveFrame.Ended(id, stream.lastOfAll, stream.endCause));
-            if (link.isChild()) {
-                state.send(link, new LiveFrame.Forget(id, stream.endCause));
-            }
+        EndCause cause = stream == null ? EndCause.LOST : stream.endCause;
+        state.send(link, new LiveFrame.Ended(id, stream == null ? announced.last() : stream.lastOfAll, cause));
+        if (link.isChild()) {
+            state.send(link, new LiveFrame.Forget(id, cause));
+        }
+        if (stream != null && link.recovers && addSource(stream, link)) {
+            sourceFound(stream);
         }
     }
 

@@ -468,6 +468,7 @@ public final class LiveCore {
         stream.offerToReaders(state);
         announcer.changed(stream);
         subscribers.endWhoIsDone(stream);
+        endings.forgetIfStranded(stream);
         if (endings.isOver(stream)) {
             publishedAsRoot |= stream.local && state.root;
             endings.bury(stream);

@@ -120,7 +120,7 @@ final class LiveFrames {
                 link.ignoreNextAlias();
                 state.send(link, new LiveFrame.Ignored(frame.alias()));
                 if (dead) {
-                    parts.endings().answerForTheDead(link, frame.stream());
+                    parts.endings().answerForTheDead(link, frame);
                 } else {
                     parts.absences().refused(link, frame);
                 }
