@@ -1,5 +1,7 @@
 package dev.banyan.sim;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -23,6 +25,7 @@ import java.util.stream.LongStream;
 /** Ready-made simulated groups for tests. */
 final class SimGroups {
     private static final Config CONFIG = ConfigFactory.load();
+    private static final Map<String, SimGroupSettings> PARSED = new ConcurrentHashMap<>();
 
     private static final StackWalker CALLER = StackWalker.getInstance(StackWalker.Option.RETAIN_CLASS_REFERENCE);
 
@@ -180,8 +183,10 @@ final class SimGroups {
 
     /** As {@link #equidistant(long, int)}, with these settings of {@code banyan.live}. */
     static SimGroup withLive(long seed, int fanOut, String live) {
-        Config config = ConfigFactory.parseString("banyan.live {" + live + "}").withFallback(CONFIG);
-        SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
+        SimGroupSettings settings = PARSED.computeIfAbsent(fanOut + live, key -> {
+            Config config = ConfigFactory.parseString("banyan.live {" + live + "}").withFallback(CONFIG);
+            return SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
+        });
         SimGroup group =
                 new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
         group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));

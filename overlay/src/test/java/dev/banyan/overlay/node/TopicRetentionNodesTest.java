@@ -42,7 +42,7 @@ class TopicRetentionNodesTest {
 
     @BeforeEach
     void start() {
-        nodes = new Nodes(directory).startAll(List.of("a", "b"), settings -> settings);
+        nodes = new Nodes(directory).startAll(List.of("a", "b"), s -> s.with("banyan.live.report-bytes-per-second", "16 MiB"));
         party = nodes.party("live", "a", "b");
     }
 
@@ -120,9 +120,7 @@ class TopicRetentionNodesTest {
 
         publishOnceEach(35_000, 100);
 
-        long after = memoryWhenIdle();
-        System.out.println("FIGURE " + before + " " + after);
-        assertThat(after).isLessThan(before + 4 * MIB);
+        assertThat(memoryWhenIdle()).isLessThan(before + 4 * MIB);
         await().untilAsserted(() -> assertThat(messages).hasValue(50_000));
     }
 }

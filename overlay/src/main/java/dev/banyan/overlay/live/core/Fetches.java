@@ -1,11 +1,12 @@
 package dev.banyan.overlay.live.core;
 
+import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 /**
- * Fetches archived streams on demand. A node asks the children that reported the stream, one at a time, and then its parent. A
+ * Fetches archived streams on demand. A node asks the children that reported the stream or lead to its publisher, one at a time, and then its parent. A
  * neighbour that lacks the messages searches its own side of the link before it answers. What nobody has becomes a gap, but only
  * when no member is cut off.
  */
@@ -17,13 +18,15 @@ final class Fetches {
     private final LiveState state;
     private final Subscribers subscribers;
     private final Retention retention;
+    private final LiveRoster roster;
 
     /** The archived streams with a search or a transfer. */
     private final LinkedHashSet<StreamState> busy = new LinkedHashSet<>();
 
     private long retryNanos = Long.MAX_VALUE;
 
-    Fetches(LiveState state, Subscribers subscribers, Retention retention) {
+    Fetches(LiveState state, Subscribers subscribers, Retention retention, LiveRoster roster) {
+        this.roster = roster;
         this.state = state;
         this.subscribers = subscribers;
         this.retention = retention;
@@ -211,12 +214,22 @@ final class Fetches {
     private @Nullable PeerLink untried(StreamState stream, Search search, @Nullable PeerLink except) {
         for (int number : stream.sources) {
             PeerLink child = state.links.get(number);
-            if (child != null && child != except && !search.tried.contains(child)) {
+            if (child != null && isUntried(child, search, except)) {
                 return child;
             }
         }
+        NodeId towardsPublisher = roster.via(stream.id.publisher());
+        for (PeerLink link : state.links.values()) {
+            if (link.isChild() && link.peer.equals(towardsPublisher) && isUntried(link, search, except)) {
+                return link;
+            }
+        }
         PeerLink parent = state.parent;
-        return parent != null && parent != except && parent.recovers && !search.tried.contains(parent) ? parent : null;
+        return parent != null && isUntried(parent, search, except) ? parent : null;
+    }
+
+    private static boolean isUntried(PeerLink link, Search search, @Nullable PeerLink except) {
+        return link != except && link.recovers && !search.tried.contains(link);
     }
 
     private void answerRequests(StreamState stream, Search search) {

@@ -55,7 +55,7 @@ public final class LiveCore {
         this.slowWatch = new SlowWatch(state, reports);
         this.retention = new Retention(state, slowWatch);
         this.subscribers = new Subscribers(state, reports);
-        this.fetches = new Fetches(state, subscribers, retention);
+        this.fetches = new Fetches(state, subscribers, retention, roster);
         this.absences = new Absences(state, roster, fetches);
         this.upstreams = new Upstreams(state, retention, subscribers);
         this.interests = new Interests(state, announcer, subscribers);
