@@ -132,6 +132,29 @@ class DeliveryScenarioTest {
         assertUnbroken(subscriber, 1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void restartsOfOtherMembersInterruptNobody(boolean graceful) {
+        start("");
+        group.join(3, 0);
+        SimSubscriber subscriber = subscribe(3);
+        for (int node = 0; node < 3; node++) {
+            once(node, TOPIC);
+            run(3);
+            if (graceful) {
+                group.leave(node);
+            } else {
+                group.crash(node);
+            }
+            run(15);
+            group.join(node, node == 0 ? 1 : 0);
+            run(15);
+        }
+        run(150);
+
+        assertUnbroken(subscriber, 3);
+    }
+
     @Test
     void whatExceedsTheMemoryDuringAnOutageIsAGap() {
         start("stream-limit = 8, memory = 256 KiB");

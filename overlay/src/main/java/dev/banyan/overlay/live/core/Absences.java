@@ -62,6 +62,9 @@ final class Absences {
             missRoot(state.self);
             return;
         }
+        if (leaving) {
+            return;
+        }
         roster.missingMembers().forEach(this::miss);
         long since = Stream.concat(absent.values().stream(), overdue.values().stream())
                 .mapToLong(Absence::sinceNanos)
@@ -294,7 +297,8 @@ final class Absences {
         if (state.nowNanos >= reviewNanos) {
             review();
         }
-        boolean partial = !absent.isEmpty() || roster.isAnybodyMissing();
+        // The children of a leaving root are not cut off: they look for its successor.
+        boolean partial = leaving ? state.partial : !absent.isEmpty() || roster.isAnybodyMissing();
         coverageLossNanos = lossNanos;
         adopt(new RecoveryMessage.Coverage(state.self, partial, leaving, losses, 0));
     }
