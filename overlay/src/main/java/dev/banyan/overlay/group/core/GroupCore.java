@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group.core;
 
+import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.coordinator.GroupView;
@@ -622,6 +623,11 @@ public final class GroupCore {
     }
 
     void tellTree(Input input) {
+        if (input instanceof Input.Received received
+                && received.message() instanceof AttachMessage.Detached detached
+                && detached.leaving()) {
+            tellStreams((core, at) -> core.childLeaving(at, received.from()));
+        }
         List<Effect> effects = attachment.handle(nowNanos, input);
         for (int i = 0; i < effects.size(); i++) {
             effects.get(i).accept(treeEffects);

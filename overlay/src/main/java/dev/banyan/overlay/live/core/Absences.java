@@ -21,6 +21,9 @@ final class Absences {
     /** How long logs keep their extended replay for members that have returned. */
     private static final long CATCH_UP_NANOS = 30_000_000_000L;
 
+    /** How long a leaving root waits for its children to confirm. Older ones never do. */
+    private static final long FAREWELL_NANOS = 300_000_000;
+
     private static final int ROOTS_MAX = 64;
 
     private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
@@ -41,6 +44,7 @@ final class Absences {
     private long rootSinceNanos;
     private long partialSinceNanos;
     private long reviewNanos = Long.MAX_VALUE;
+    private long farewellNanos = Long.MAX_VALUE;
     private long parentSinceNanos;
     private @Nullable PeerLink parent;
     private @Nullable PeerLink coveredBy;
@@ -79,6 +83,15 @@ final class Absences {
 
     void leave() {
         leaving = true;
+        if (state.root) {
+            farewellNanos = state.nowNanos + FAREWELL_NANOS;
+        }
+    }
+
+    /** Whether a child has yet to confirm that this root leaves. The tree's own notice could overtake that message. */
+    boolean awaitsFarewell() {
+        return farewellNanos != Long.MAX_VALUE
+                && state.links.values().stream().anyMatch(link -> link.covered && !link.knowsRootEnded);
     }
 
     /** Called before a link is removed. */
@@ -207,6 +220,11 @@ final class Absences {
     }
 
     void told(PeerLink from, RecoveryMessage.Coverage message) {
+        if (from.isChild()) {
+            from.knowsRootEnded = true;
+        } else if (message.ended() && message.root().equals(from.peer)) {
+            state.send(from, message);
+        }
         if (from != state.parent || state.root) {
             return;
         }
@@ -267,6 +285,9 @@ final class Absences {
     }
 
     void tick() {
+        if (state.nowNanos >= farewellNanos) {
+            farewellNanos = Long.MAX_VALUE;
+        }
         if (parent != state.parent) {
             dropDelivered();
             parent = state.parent;
@@ -351,6 +372,6 @@ final class Absences {
     }
 
     long nextWakeNanos() {
-        return state.root ? reviewNanos : Long.MAX_VALUE;
+        return Math.min(farewellNanos, state.root ? reviewNanos : Long.MAX_VALUE);
     }
 }

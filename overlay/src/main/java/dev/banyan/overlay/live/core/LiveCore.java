@@ -197,6 +197,15 @@ public final class LiveCore {
         return finish();
     }
 
+    /** The tree reports that a child leaves for good, which may overtake the child's own frame. */
+    public List<LiveEffect> childLeaving(long nowNanos, NodeId child) {
+        begin(nowNanos);
+        for (PeerLink link : state.links.values()) {
+            link.leaving |= link.isChild() && link.peer.equals(child);
+        }
+        return finish();
+    }
+
     // ---- publishers
 
     /** The application opens a publisher; answered by {@link LiveEffect.PublisherMay} or {@link LiveEffect.PublisherFailed}. */
@@ -380,7 +389,7 @@ public final class LiveCore {
                 return false;
             }
         }
-        return handOverNanos == Long.MAX_VALUE && !fetches.isSupplyingOwn();
+        return handOverNanos == Long.MAX_VALUE && !fetches.isSupplyingOwn() && !absences.awaitsFarewell();
     }
 
     /** Brings everything in order that the inputs have touched. */

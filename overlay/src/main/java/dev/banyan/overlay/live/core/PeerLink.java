@@ -50,6 +50,9 @@ final class PeerLink extends Outlet {
     /** The child has reported, and is told of the root's coverage. */
     boolean covered;
 
+    /** The child has confirmed that this root leaves. */
+    boolean knowsRootEnded;
+
     /** The history of the stream that the peer announces next. */
     RecoveryMessage.@Nullable History history;
 

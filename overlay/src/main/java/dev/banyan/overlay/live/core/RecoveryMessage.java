@@ -80,7 +80,7 @@ public sealed interface RecoveryMessage {
      * From the root down: whether the tree covers the whole group.
      *
      * @param partial some member is cut off and may return
-     * @param ended the root has stopped publishing for good
+     * @param ended the root has stopped publishing for good; its children confirm by returning the message
      * @param losses how often this root has interrupted all subscriptions
      * @param lossAgeNanos the time since it last did
      */
