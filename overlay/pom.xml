@@ -99,6 +99,11 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- Loaded only by nodes that set banyan.topic.durable. -->
+    <dependency>
+      <groupId>org.xerial</groupId>
+      <artifactId>sqlite-jdbc</artifactId>
+    </dependency>
     <!-- Downloads from origin servers. -->
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>

@@ -19,7 +19,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <packages.directory>${banyan.root}/target/packages</packages.directory>
     <!-- JDK modules of the archive with a bundled Java: those that nodes need, and jcmd for diagnosis. -->
-    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.xml,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported</runtime.modules>
+    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported</runtime.modules>
     <runtime.skip>true</runtime.skip>
     <!-- For the Debian package. Set -Dbanyan.maintainer="NAME <ADDRESS>" when distributing it. -->
     <banyan.maintainer>Banyan maintainers &lt;maintainers@banyan.invalid&gt;</banyan.maintainer>

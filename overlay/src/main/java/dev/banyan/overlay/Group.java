@@ -318,4 +318,13 @@ public interface Group {
      * @return a stage that completes when all activity of the group has stopped on this node
      */
     CompletionStage<Done> leave();
+
+/**
+ * Deletes the position of a durable subscriber on this node; see {@link ListenOptions#withDurableName}. Stored messages are not affected.
+ *
+ * @return whether the name existed; fails with an {@link OverlayException} while a subscription uses it
+ */
+default CompletionStage<Boolean> deleteDurableName(String durableName) {
+throw new UnsupportedOperationException("Group.deleteDurableName is not implemented");
+}
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server;
 
+import dev.banyan.server.cli.inspect.TopicsCommand;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.ExitCode;
@@ -114,6 +115,7 @@ public final class Main implements Runnable {
                 new CommandGroup("Exchange messages and state")
                         .with("publish", PublishCommand.class)
                         .with("subscribe", SubscribeCommand.class)
+.with("topics", TopicsCommand.class)
                         .with("state", StateCommand.class)
                         .with("ask", AskCommand.class)
                         .with("answer", AnswerCommand.class),

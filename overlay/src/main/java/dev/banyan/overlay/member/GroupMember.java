@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.topicstore.DurableTopics;
 import java.util.concurrent.CompletableFuture;
 import dev.banyan.overlay.topic.RecipientResolver;
 import dev.banyan.overlay.Deployments;
@@ -92,11 +93,15 @@ public final class GroupMember implements Group {
     private final MemberSites sites;
     private final TrafficSurvey traffic;
     private final Topics topics;
+private final DurableTopics durableTopics;
     private final DeploymentService deployments;
     private final CompletionStage<Group> joined;
 
     private volatile long upLimitBitsPerSecond;
 private volatile boolean awaitsContact;
+
+/** Joining waits for it, so that the first subscription knows whether its topic is stored. */
+private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
     /** The topic counters of earlier sessions. */
     private volatile Optional<TopicStats> earlierTopics = Optional.empty();
 
@@ -121,7 +126,10 @@ private volatile boolean awaitsContact;
                 services.disk(),
                 settings.receiveDirectory());
         this.state = new StateBinding(this, name, valueBytesMax);
-        this.releases = new Releases(self, state.questions(), valueBytesMax, storage, this::sender, this::resolve);
+        CurrentStreams streams = new CurrentStreams(() -> session().streams());
+// Before the lifecycle, which would have to be stopped if the store cannot be opened.
+this.durableTopics = new DurableTopics(new DurableTopics.Wiring(self, services.stateDirectory().map(directory -> directory.resolve("topics").resolve(name)), settings.topic().durable(), streams, state.tables(), state.questions(), settings.state().messageBytes(), host.nanoClock(), () -> awaitsContact));
+this.releases = new Releases(self, state.questions(), valueBytesMax, storage, this::sender, this::resolve);
         this.lifecycle = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(
                         name, control, sessions, events, this::createFeatures, new LifecycleListener()),
@@ -138,7 +146,7 @@ this.addressees = new GroupAddressees(self, labels, this::memberNames, this::con
         this.traffic = new TrafficSurvey(
                 state.questions(), history, () -> members.all().size());
         this.topics = new Topics(
-                name, new CurrentStreams(() -> session().streams()), settings.topic(), host.nanoClock(), addressees);
+                name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
         this.deployments = new DeploymentService(new DeploymentService.Wiring(
                 new GroupDeployHost(this, labels),
                 services.deployments(),
@@ -147,6 +155,9 @@ this.addressees = new GroupAddressees(self, labels, this::memberNames, this::con
                 releases.supply(),
                 services.stateDirectory()));
         events.onEvent(event -> {
+if (event instanceof OverlayEvent.ParentChanged moved) {
+moved.to().ifPresent(parent -> storesDiscovered = durableTopics.discover(parent));
+}
             if (event instanceof OverlayEvent.ParentChanged changed
                     && changed.to().isEmpty()) {
                 deployments.becameRoot();
@@ -154,7 +165,7 @@ this.addressees = new GroupAddressees(self, labels, this::memberNames, this::con
 awaitsContact = false;
 }
         });
-        this.joined = Callbacks.handOver(lifecycle.placed().thenApply(done -> this));
+        this.joined = Callbacks.handOver(lifecycle.placed().thenCompose(done -> storesDiscovered).thenApply(done -> this));
     }
 
     /**
@@ -173,6 +184,7 @@ awaitsContact = false;
         GroupMember member = new GroupMember(name, host, services, sessions, control, system);
         member.deployments.start(member.lifecycle.placed());
         member.lifecycle.start(system);
+member.durableTopics.start();
         return member;
     }
 
@@ -252,6 +264,7 @@ private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLi
 
     private void closeStreams() {
         deployments.stop();
+CompletableFuture<Void> unused = durableTopics.stop();
         history.close();
         events.close();
     }
@@ -360,7 +373,11 @@ private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLi
         return Callbacks.handOver(topics.known());
     }
 
-    /** The names of the tables in which some member has a value. */
+    public DurableTopics durableTopics() {
+return durableTopics;
+}
+
+/** The names of the tables in which some member has a value. */
     public List<String> tables() {
         return state.tables().names();
     }
@@ -497,6 +514,11 @@ private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLi
     }
 
     @Override
+public CompletionStage<Boolean> deleteDurableName(String durableName) {
+return Callbacks.handOver(durableTopics.delete(durableName));
+}
+
+@Override
     public <T> StateTable<T> state(String table, TopicCodec<T> codec) {
         return state.tables().table(table, codec);
     }

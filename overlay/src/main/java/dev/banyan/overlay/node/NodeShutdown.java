@@ -136,6 +136,7 @@ node.mail().stop();
     }
 
     private void stopThreads() {
+node.groups().forEach(group -> await("close its durable topics", group.durableTopics().stop(), ABANDON_TIME));
         node.clock().stop();
         node.timer().shutdownNow();
         node.trust().stop();

@@ -119,7 +119,12 @@ return ended;
 
 /** The node is stopping. Returns the end of the listener, unless it is the one that stops the node. */
 Optional<CompletableFuture<Done>> stopping() {
+if (reader.isDurable()) {
+// Its backlog stays in the stores.
+cancel();
+} else {
 reader.takeBacklog();
+}
 return Optional.of(ended).filter(any -> !equals(CALLING.get()));
 }
 
@@ -142,6 +147,7 @@ CALLING.set(this);
                 Delivery<T> next = reader.next();
                 if (next != null) {
                     deliver(next);
+reader.acknowledge(next);
                 } else if (reader.isClosed()) {
                     break;
                 } else {
@@ -170,8 +176,12 @@ CALLING.set(null);
     }
 
     private void release(@Nullable Throwable failure) {
-        wiring.listeners().remove(this);
-reader.close();
+        reader.close();
+reader.whenReleased(() -> complete(failure));
+}
+
+private void complete(@Nullable Throwable failure) {
+wiring.listeners().remove(this);
         if (failure == null) {
             ended.complete(Done.getInstance());
         } else {

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.topicstore.StoredAcks;
+import java.util.Objects;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Headers;
@@ -63,6 +65,12 @@ private @Nullable Runnable withheld;
     private final OutgoingStream stream;
     private final PublisherId id;
 
+/** Null unless acknowledgements require stored copies. */
+private final @Nullable StoredAcks stored;
+
+/** The first message that was published without a receipt, from which on {@link #close} vouches for the stored copies. */
+private long firstWithoutReceipt = Long.MAX_VALUE;
+
     /** @param callbacks completes the stages, in order */
     LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement, Executor callbacks) {
         this.wiring = wiring;
@@ -79,6 +87,7 @@ this.ack = minMembers > 0 ? Ack.ALL : options.ack();
         synchronized (lock) {
             this.stream = wiring.streams().publish(wiring.topic(), new Listener());
             this.id = Publishers.idOf(stream.stream());
+this.stored = requirement.storedCopies() == 0 ? null : wiring.durable().orElseThrow().acknowledgements(stream.stream(), requirement.storedCopies(), timeout, callbacks);
         }
     }
 
@@ -156,7 +165,7 @@ this.ack = minMembers > 0 ? Ack.ALL : options.ack();
     private CompletableFuture<Done> end(String why) {
         handOver(outbox.take());
         CompletableFuture<Done> done = new CompletableFuture<>();
-        if (outbox.number() > 0 && (ack == Ack.ALL || !outbox.isWritten() || withheld != null)) {
+        if (outbox.number() > 0 && (ack == Ack.ALL || !outbox.isWritten() || withheld != null || stored != null)) {
             CompletableFuture<Receipt> last = new CompletableFuture<>();
             last.whenComplete((receipt, failure) -> {
                 if (failure == null) {
@@ -165,7 +174,7 @@ this.ack = minMembers > 0 ? Ack.ALL : options.ack();
                     done.completeExceptionally(failure);
                 }
             });
-            await(last);
+            await(last, Math.min(firstWithoutReceipt, outbox.number()));
             if (ack == Ack.ALL) {
                 stream.askReceipt(outbox.number(), outbox.end());
             }
@@ -265,16 +274,19 @@ this.ack = minMembers > 0 ? Ack.ALL : options.ack();
             outbox.add(message, micros);
             if (receipt != null) {
                 receiptWanted = ack == Ack.ALL;
-                await(receipt);
-            }
+                await(receipt, outbox.number());
+} else {
+firstWithoutReceipt = Math.min(firstWithoutReceipt, outbox.number());
+}
             handOver(outbox.takeDue());
             return true;
         }
     }
 
     private void checkReceiptRoom() {
-        if (receipts.size() >= receiptsMax()) {
-            throw new OverlayException("cannot publish: publisher " + name() + " has " + receipts.size()
+        int pending = Math.max(receipts.size(), stored == null ? 0 : stored.pending());
+if (pending >= receiptsMax()) {
+            throw new OverlayException("cannot publish: publisher " + name() + " has " + pending
                     + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
                     + " banyan.live.receipt-limit");
         }
@@ -309,7 +321,31 @@ this.ack = minMembers > 0 ? Ack.ALL : options.ack();
         }
     }
 
-    private void await(CompletableFuture<Receipt> receipt) {
+    /** @param from the first message that must be stored, if any must */
+@SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
+private void await(CompletableFuture<Receipt> receipt, long from) {
+if (stored == null) {
+awaitDelivery(receipt);
+return;
+}
+CompletableFuture<Integer> copies = new CompletableFuture<>();
+CompletableFuture<Receipt> delivered = new CompletableFuture<>();
+if (ack == Ack.ALL) {
+awaitDelivery(delivered);
+} else {
+delivered.complete(new Receipt(wiring.topic(), id, outbox.number(), ack, 0, List.of(), false));
+}
+copies.thenCompose(count -> delivered.thenApply(live -> new Receipt(live.topic(), id, live.number(), ack, count, live.departed(), live.rootChanged()))).whenComplete((result, failure) -> {
+if (failure == null) {
+receipt.complete(result);
+} else {
+receipt.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
+}
+});
+stored.await(from, outbox.number(), copies);
+}
+
+private void awaitDelivery(CompletableFuture<Receipt> receipt) {
         long deadline = wiring.runtime().nanoClock().getAsLong() + timeout.toNanos();
         receipts.add(new ReceiptLine.Waiting(outbox.number(), outbox.end(), deadline, receipt));
         if (!timerRuns) {
@@ -468,7 +504,10 @@ acknowledge(() -> complete(
                 if (over.isEmpty()) {
                     over(reason);
                 }
-                OverlayException refusal = refusal(reason);
+                if (stored != null) {
+stored.fail(reason);
+}
+OverlayException refusal = refusal(reason);
                 fail(receipts.takeAll(), waiting -> refusal);
             }
         }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.listener.SerialExecutor;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.BlockingPublisher;

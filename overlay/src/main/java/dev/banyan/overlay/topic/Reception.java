@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import java.util.function.ObjLongConsumer;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
@@ -65,7 +66,8 @@ long missingFrom;
     private String topic = "";
 private Map<PublisherId, Long> processed = Map.of();
 private Optional<Instant> since = Optional.empty();
-    private long workedOffBytes;
+    private ObjLongConsumer<PublisherId> forOthers = (publisher, number) -> {};
+private long workedOffBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
     private boolean closed;
@@ -88,6 +90,11 @@ private Optional<Instant> since = Optional.empty();
 void skip(Map<PublisherId, Long> numbers, Optional<Instant> before) {
 processed = numbers;
 since = before;
+}
+
+/** Sets who gets the numbers of the messages that are addressed to other members. */
+void onForOthers(ObjLongConsumer<PublisherId> listener) {
+forOthers = listener;
 }
 
 /** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
@@ -174,6 +181,7 @@ private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
                     ? RecipientHeader.open(HeaderBlock.decode(body), addressees).orElse(null)
                     : Headers.NONE;
             if (headers == null) {
+forOthers.accept(reading.publisher, reader.number());
                 return null;
             }
             T value = codec.decode(body);

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.topicstore.StoredSubscription;
+import dev.banyan.overlay.topicstore.ReplayRequest;
 import java.util.Optional;
 import dev.banyan.overlay.ListenOptions;
 import java.util.Objects;
@@ -30,7 +32,8 @@ private static final long BACKLOG_BYTES_MAX = 64L << 20;
     private final Inbox inbox;
     private final Reception<T> reception;
     private volatile @Nullable IncomingStreams incoming;
-    private volatile long grantedBytes;
+    private volatile @Nullable StoredSubscription durable;
+private volatile long grantedBytes;
     private long grantedNanos;
 
     /**
@@ -46,10 +49,17 @@ private static final long BACKLOG_BYTES_MAX = 64L << 20;
 
     /** Subscribes. */
     void open(ListenOptions options) {
+ReplayRequest request = new ReplayRequest(wiring.key(), options, start(options.basic().start()), policy(options.basic().slowPolicy()), bufferBytes, inbox);
+StoredSubscription replay = wiring.durable().flatMap(stores -> stores.subscribe(request)).orElse(null);
+if (replay == null) {
 reception.skip(options.processed(), options.startTime());
-        incoming =
-                wiring.streams().subscribe(wiring.key(), start(options.basic().start()), policy(options.basic().slowPolicy()), inbox);
-        grant();
+incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
+} else {
+reception.onForOthers(replay::skipped);
+durable = options.durableName().isPresent() ? replay : null;
+incoming = replay;
+}
+grant();
     }
 
     private static StartAt start(SubscribeOptions.Start start) {
@@ -124,6 +134,29 @@ Objects.requireNonNull(incoming).drain();
 /** Takes the node's backlog into the inbox, because the node is about to discard it. Any thread. */
 void takeBacklog() {
 Optional.ofNullable(incoming).ifPresent(open -> open.grant(grantedBytes + BACKLOG_BYTES_MAX));
+}
+
+boolean isDurable() {
+return durable != null;
+}
+
+/** See {@link dev.banyan.overlay.Subscription#acknowledge}. Any thread. */
+void acknowledge(Delivery<?> delivery) {
+StoredSubscription named = durable;
+if (named != null) {
+named.acknowledge(delivery);
+}
+}
+
+/** Runs a task once a durable name is free and its position is on disk; at once without one. After {@link #close}. */
+@SuppressWarnings("FutureReturnValueIgnored") // releasing does not fail
+void whenReleased(Runnable task) {
+StoredSubscription named = durable;
+if (named == null) {
+task.run();
+} else {
+named.release().thenRunAsync(task, wiring.runtime().callbacks());
+}
 }
 
 private void grant() {

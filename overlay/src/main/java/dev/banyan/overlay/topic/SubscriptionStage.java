@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import org.jspecify.annotations.Nullable;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.ListenOptions;
@@ -71,6 +72,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         private final AsyncCallback<NotUsed> drain = createAsyncCallback(unused -> drainReader());
 private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final SubscriptionReader<T> reader;
+private @Nullable OverlayException failure;
 
         Logic(Attributes attributes) {
             super(shape);
@@ -108,6 +110,11 @@ drain.invoke(NotUsed.getInstance());
 return ended;
 }
 
+@Override
+public void acknowledge(Delivery<?> delivery) {
+reader.acknowledge(delivery);
+}
+
 private void drainReader() {
 reader.drain();
 }
@@ -120,7 +127,14 @@ reader.drain();
         @Override
         public void postStop() {
             reader.close();
-            ended.completeAsync(Done::getInstance, wiring.runtime().callbacks());
+            OverlayException cause = failure;
+reader.whenReleased(() -> wiring.runtime().callbacks().execute(() -> {
+if (cause == null) {
+ended.complete(Done.getInstance());
+} else {
+ended.completeExceptionally(cause);
+}
+}));
         }
 
         private void work() {
@@ -129,7 +143,7 @@ reader.drain();
                 try {
                     next = reader.next();
                 } catch (OverlayException e) {
-                    wiring.runtime().callbacks().execute(() -> ended.completeExceptionally(e));
+                    failure = e;
                     failStage(e);
                     return;
                 }

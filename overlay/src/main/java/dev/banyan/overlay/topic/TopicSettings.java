@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.topicstore.DurableSettings;
 import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.tree.config.Section;
@@ -31,7 +32,7 @@ public record TopicSettings(
         long unfinishedLimitBytes,
         int messageBytesMax,
         int receiptLimit,
-        int lostLimit) {
+        int lostLimit, DurableSettings durable) {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
     private static final int GIB = 1 << 30;
@@ -64,6 +65,6 @@ public record TopicSettings(
                 unfinished,
                 message,
                 live.receiptLimit(),
-                live.tombstoneLimit());
+                live.tombstoneLimit(), DurableSettings.from(topic, message));
     }
 }

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.topicstore.DurableTopics;
+import java.util.Optional;
 import java.util.Set;
 import dev.banyan.overlay.live.LiveStreams;
 
@@ -8,6 +10,7 @@ import dev.banyan.overlay.live.LiveStreams;
  *
  * @param topic its name, or the text of a pattern
  * @param listeners the group's listeners that run on threads of their own
+ * @param durable empty if there are only live streams
  * @param key what to subscribe to: the name, or the pattern's key
  */
 record TopicWiring(
@@ -16,4 +19,4 @@ record TopicWiring(
         TopicSettings settings,
         TopicRuntime runtime,
         RecipientResolver addressees,
-        Set<ListenerSubscription<?>> listeners, String key) {}
+        Set<ListenerSubscription<?>> listeners, String key, Optional<DurableTopics> durable) {}

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topic;
 
+import java.util.Optional;
+import dev.banyan.overlay.topicstore.DurableTopics;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.Set;
@@ -23,6 +25,7 @@ public final class Topics {
     private final TopicSettings settings;
     private final TopicRuntime runtime;
     private final RecipientResolver addressees;
+private final Optional<DurableTopics> durable;
 private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeySet();
 
     /**
@@ -34,17 +37,18 @@ private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeyS
             LiveStreams streams,
             TopicSettings settings,
             LongSupplier nanoClock,
-            RecipientResolver addressees) {
-        this(group, streams, settings, TopicRuntime.of(nanoClock), addressees);
-    }
+            RecipientResolver addressees, DurableTopics durable) {
+this(group, streams, settings, TopicRuntime.of(nanoClock), addressees, Optional.of(durable));
+}
 
-    Topics(
-            String group,
-            LiveStreams streams,
-            TopicSettings settings,
-            TopicRuntime runtime,
-            RecipientResolver addressees) {
-        this.group = group;
+/** Topics on live streams alone. */
+Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees) {
+this(group, streams, settings, runtime, addressees, Optional.empty());
+}
+
+private Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees, Optional<DurableTopics> durable) {
+this.durable = durable;
+this.group = group;
         this.streams = streams;
         this.settings = settings;
         this.runtime = runtime;
@@ -76,7 +80,7 @@ return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.s
 
     /** Those that this node knows, by name. */
     public CompletionStage<List<TopicUse>> known() {
-        return streams.topics();
+        return streams.topics().thenApply(all -> all.stream().filter(use -> !TopicFilter.isInternal(use.topic())).toList());
     }
 
     /**
@@ -86,12 +90,14 @@ return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.s
      */
     public <T> Topic<T> topic(String name, TopicCodec<T> codec) {
         try {
-            StreamId.checkedTopic(name);
+            if (TopicFilter.isInternal(StreamId.checkedTopic(name))) {
+throw new IllegalArgumentException("the prefix " + TopicFilter.INTERNAL_PREFIX + " is reserved");
+}
         } catch (IllegalArgumentException e) {
             throw new OverlayException(
                     "invalid topic name '" + name + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees, listeners, name), codec);
+        return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees, listeners, name, durable), codec);
     }
 
     /**
@@ -107,6 +113,6 @@ return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.s
             throw new OverlayException(
                     "invalid topic pattern '" + pattern + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LivePattern<>(new TopicWiring(pattern, streams, settings, runtime, addressees, listeners, filter.key()), codec);
+        return new LivePattern<>(new TopicWiring(pattern, streams, settings, runtime, addressees, listeners, filter.key(), durable), codec);
     }
 }

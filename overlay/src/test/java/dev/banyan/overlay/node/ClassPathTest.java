@@ -54,7 +54,7 @@ class ClassPathTest {
             "jackson-module-scala",
             "paranamer",
             "jackson-dataformat-csv",
-            "ssl-config-core",
+            "ssl-config-core", "sqlite-jdbc",
             "netty-tcnative-boringssl-static",
             "netty-tcnative-classes",
             "netty-transport-native-epoll");
@@ -100,7 +100,13 @@ class ClassPathTest {
 
     @Test
     @Tag("long")
-    void aCoreNodeNamesTheMissingModule() throws Exception {
+    void aStoringNodeNamesTheMissingLibrary() throws Exception {
+assertThat(run(without(List.of(EXTRAS)), Map.of("topic.durable.0", "orders.>"), "")).contains("banyan.topic.durable needs org.xerial:sqlite-jdbc");
+}
+
+@Test
+@Tag("long")
+void aCoreNodeNamesTheMissingModule() throws Exception {
         assertThat(run(without(List.of(CORE)), Map.of(), ""))
                 .contains("refused: pekko-cluster-typed_2.13 is missing from the class path; a core node needs it");
     }

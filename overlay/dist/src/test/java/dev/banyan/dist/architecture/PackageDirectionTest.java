@@ -29,7 +29,7 @@ class PackageDirectionTest {
             "overlay.transfers..",
             "overlay.fetch..",
             "overlay.release..",
-            "overlay.topic..",
+            "overlay.topic..", "overlay.topicstore..",
             "overlay.state..");
 
     /** @param knows packages of Banyan that {@code name} may use besides itself; {@code ..} includes those below */
@@ -301,8 +301,7 @@ class PackageDirectionTest {
                         "overlay.signing",
                         "overlay.state",
                         "overlay.state.core",
-                        "overlay.topic",
-                        "overlay.transfers",
+                        "overlay.topic", "overlay.topicstore", "overlay.transfers",
                         "tree.."),
                 Part.of(
                         "overlay.transfers",
@@ -357,9 +356,10 @@ class PackageDirectionTest {
                         "overlay.state.core",
                         "overlay.link..",
                         "tree.."),
-                Part.of(
+                Part.of("overlay.topicstore", "overlay", "overlay.buffer", "overlay.listener", "overlay.live", "overlay.live.core", "overlay.state..", "overlay.status", "tree.protocol", "tree.config"),
+Part.of(
                         "overlay.topic",
-                        "overlay",
+                        "overlay", "overlay.topicstore",
                         "overlay.buffer",
                         "overlay.listener",
                         "overlay.live",

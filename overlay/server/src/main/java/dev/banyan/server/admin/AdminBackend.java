@@ -1,5 +1,6 @@
 package dev.banyan.server.admin;
 
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
@@ -156,6 +157,12 @@ public interface AdminBackend {
 
     /** Returns the known topics, sorted by name. */
     CompletionStage<List<TopicReport>> topics();
+
+/** Returns the stores and the durable subscribers of the group. */
+CompletionStage<DurableReport> durableTopics();
+
+/** Deletes a durable name of this node, and returns whether it existed. */
+CompletionStage<Boolean> deleteDurableName(String name);
 
     /** Returns the maximum size of a published message. */
     int messageBytesMax();

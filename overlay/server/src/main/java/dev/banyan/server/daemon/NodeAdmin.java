@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
@@ -428,7 +429,17 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public CompletionStage<List<TopicReport>> topics() {
+    public CompletionStage<DurableReport> durableTopics() {
+return group.durableTopics().report(group.memberNames());
+}
+
+@Override
+public CompletionStage<Boolean> deleteDurableName(String name) {
+return group.deleteDurableName(name);
+}
+
+@Override
+public CompletionStage<List<TopicReport>> topics() {
         return group.topics()
                 .thenApply(topics -> topics.stream()
                         .map(t -> new TopicReport(

@@ -14,7 +14,10 @@ public record TopicFilter(String text) {
     /** A control character, so that no key equals a topic name. It is never sent. */
     private static final String KEY_PREFIX = "\0";
 
-    private static final String ONE = "*";
+    /** Starts the names of the topics that nodes use among themselves. No pattern matches them. */
+public static final String INTERNAL_PREFIX = "$banyan.store.";
+
+private static final String ONE = "*";
     private static final String REST = ">";
 
     /**
@@ -57,7 +60,7 @@ public record TopicFilter(String text) {
     }
 
     /** Returns a topic name or a pattern's key as it appears in a message to the user. */
-    static String display(String key) {
+    public static String display(String key) {
         return key.startsWith(KEY_PREFIX) ? key.substring(KEY_PREFIX.length()) : key;
     }
 
@@ -68,6 +71,9 @@ public record TopicFilter(String text) {
 
     /** Returns whether a topic matches. Wildcards in its name are ordinary characters, and its tokens may be empty. */
     public boolean matches(String topic) {
+if (isInternal(topic)) {
+return false;
+}
         int at = 0;
         int topicAt = 0;
         while (at <= text.length() && topicAt <= topic.length()) {
@@ -86,7 +92,12 @@ public record TopicFilter(String text) {
         return at > text.length() && topicAt > topic.length();
     }
 
-    private static int tokenLength(String name, int from) {
+    /** Returns whether a topic name starts with {@link #INTERNAL_PREFIX}. */
+public static boolean isInternal(String topic) {
+return topic.startsWith(INTERNAL_PREFIX);
+}
+
+private static int tokenLength(String name, int from) {
         int dot = name.indexOf('.', from);
         return (dot < 0 ? name.length() : dot) - from;
     }

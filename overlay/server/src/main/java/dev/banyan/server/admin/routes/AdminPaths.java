@@ -16,6 +16,7 @@ final class AdminPaths {
             "/v1/status",
             "/v1/tree",
             "/v1/topics",
+"/v1/durable",
             "/v1/limits",
             "/v1/journal",
             "/v1/members",
@@ -58,7 +59,8 @@ final class AdminPaths {
             "/v1/answers",
             "/v1/console",
             "/v1/limits",
-            "/v1/reload",
+            "/v1/durable/NAME/delete",
+"/v1/reload",
             "/v1/revocations",
             "/v1/edges/reset",
             "/v1/leave");

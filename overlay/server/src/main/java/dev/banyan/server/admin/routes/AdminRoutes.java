@@ -58,6 +58,7 @@ final class AdminRoutes extends AllDirectives {
     private final StateRoutes state;
     private final DeploymentRoutes deployments;
     private final QuestionRoutes questions;
+private final DurableRoutes durable;
     private final ConsoleRoutes console;
     private final ErrorResponses errors;
 
@@ -82,7 +83,8 @@ final class AdminRoutes extends AllDirectives {
         this.state = new StateRoutes(settings, backend, streams);
         this.deployments = new DeploymentRoutes(backend, deferred, streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
-        this.console = new ConsoleRoutes(sessions);
+        this.durable = new DurableRoutes(backend);
+this.console = new ConsoleRoutes(sessions);
         this.errors = new ErrorResponses(settings);
     }
 
@@ -197,7 +199,8 @@ final class AdminRoutes extends AllDirectives {
                                 values -> report(backend.releases(Optional.ofNullable(values.get(SendRoutes.NAME))
                                                 .map(names -> names.get(0)))
                                         .thenApply(ReleasesReport::of))))),
-                path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::members))),
+                path(segment("v1").slash("durable"), () -> get(() -> withoutParameters(durable::report))),
+path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::members))),
                 path(
                         segment("v1").slash("members").slash(segment()).slash("why"),
                         member -> get(() -> withoutParameters(() -> why(member)))),
@@ -312,7 +315,8 @@ final class AdminRoutes extends AllDirectives {
                         segment("v1").slash("revocations"),
                         () -> post(() -> withoutParameters(
                                 () -> body(bytes -> report(backend.revoke(RequestBody.record(bytes))))))),
-                path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
+                path(segment("v1").slash("durable").slash(segment()).slash("delete"), name -> post(() -> withoutParameters(() -> body(bytes -> durable.delete(name, bytes))))),
+path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
                 path(
                         segment("v1").slash("edges").slash("reset"),
                         () -> post(() -> withoutParameters(() -> body(this::resetEdges)))),

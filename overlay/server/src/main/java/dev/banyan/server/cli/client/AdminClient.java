@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.client;
 
+import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.json.EdgeResetReport;
@@ -40,7 +42,9 @@ public final class AdminClient {
         }
     }
 
-    record Revocations(List<RevocationLine> revocations) {}
+    record KnownTopics(List<TopicReport> topics) {}
+
+record Revocations(List<RevocationLine> revocations) {}
 
     public AdminClient(NodeAddress address) {
         this.address = address;
@@ -101,7 +105,20 @@ public final class AdminClient {
         return connection.get("/v1/members", Members.class).members();
     }
 
-    public TreeReport tree() {
+    /** Returns the topics that have publishers or subscribers, as far as the node knows. */
+public List<TopicReport> knownTopics() {
+return connection.get("/v1/topics", KnownTopics.class).topics();
+}
+
+public DurableReport durableTopics() {
+return connection.get("/v1/durable", DurableReport.class);
+}
+
+public void deleteDurableName(String name) {
+connection.post("/v1/durable/" + UrlText.segment(name) + "/delete", Map.of(), Map.class);
+}
+
+public TreeReport tree() {
         return connection.get("/v1/tree", TreeReport.class);
     }
 

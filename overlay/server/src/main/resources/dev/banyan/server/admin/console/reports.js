@@ -6,17 +6,49 @@ import { ask, order } from "./node.js";
 import { because, happened } from "./words.js";
 
 const JOURNAL_LINES = 200;
+/** The report on durable topics queries every member. */
+const DURABLE_MILLIS = 5000;
 
 export class TopicsView {
     title = "Topics";
     none = h("p", { className: "quiet" }, "No topics.");
     table = new Table([["topic"], ["publishers", "figure"], ["subscribers", "figure"], ["messages", "figure"], ["backlog", "figure"]]);
     slow = new Table([["slow member"], ["topic"], ["", "figure"]]);
-    element = h("div", {}, this.none, this.table.element, this.slow.element);
+    stores = new Table([["store"], ["patterns"], ["state"]]);
+    copies = new Table([["stored topic"], ["store"], ["messages", "figure"], ["size", "figure"]]);
+    names = new Table([["durable name"], ["node"], ["topic"], ["state"], ["lag", "figure"]]);
+    incomplete = h("p", { className: "quiet" });
+    element = h("div", {}, this.none, [this.table, this.slow, this.stores, this.copies, this.names].map((table) => table.element), this.incomplete);
+    #durableAt = -Infinity;
+
+    constructor() {
+        this.#showDurable({ stores: [], topics: [], subscribers: [], incomplete: [] });
+    }
+
+    #showDurable({ stores, topics, subscribers, incomplete }) {
+        this.stores.rows(stores, (s) => s.node, (s) => [
+            [s.node, "name"],
+            [s.patterns.join(" "), "name"],
+            !s.online ? "offline" : s.failure ? `failing: ${s.failure}` : "online",
+        ]);
+        this.copies.rows(topics, (t) => JSON.stringify([t.topic, t.node]), (t) => [
+            [t.topic, "name"],
+            [t.node, "name"],
+            [t.messages.toLocaleString("en"), "figure"],
+            [format.bytes(t.bytes), "figure"],
+        ]);
+        this.names.rows(subscribers, (s) => JSON.stringify([s.name, s.node]), (s) => [
+            [s.name, "name"],
+            [s.node, "name"],
+            [s.topic, "name"],
+            s.active ? "active" : "away",
+            [s.lag.toLocaleString("en") + (s.lagComplete ? "" : "+"), "figure"],
+        ]);
+        say(this.incomplete, incomplete.length ? `Entries may be missing for ${format.names(incomplete)}.` : "");
+    }
 
     async poll() {
         const [{ topics }, { slow }] = await Promise.all([ask("/v1/topics"), ask("/v1/status")]);
-        this.none.hidden = topics.length > 0;
         this.table.rows(topics, (t) => t.topic, (t) => [
             [t.topic, "name"],
             [t.publishers.toLocaleString("en"), "figure"],
@@ -29,6 +61,11 @@ export class TopicsView {
             [s.topic, "name"],
             [format.count(s.count, "time", "times"), "figure"],
         ]);
+        if (performance.now() - this.#durableAt >= DURABLE_MILLIS) {
+            this.#durableAt = performance.now();
+            this.#showDurable(await ask("/v1/durable"));
+        }
+        this.none.hidden = topics.length > 0 || !this.copies.element.hidden;
     }
 }
 

@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.DirectoryOptions;
@@ -371,7 +372,17 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public CompletionStage<List<TopicReport>> topics() {
+    public CompletionStage<DurableReport> durableTopics() {
+return CompletableFuture.completedFuture(new DurableReport(List.of(), List.of(), List.of(), List.of()));
+}
+
+@Override
+public CompletionStage<Boolean> deleteDurableName(String name) {
+return CompletableFuture.completedFuture(true);
+}
+
+@Override
+public CompletionStage<List<TopicReport>> topics() {
         return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400)));
     }
 

@@ -1,20 +1,20 @@
-package dev.banyan.overlay.topic;
+package dev.banyan.overlay.listener;
 
 import java.util.ArrayDeque;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /** Runs one task after the other on an executor that may have many threads. */
-final class SerialExecutor implements Executor {
+public final class SerialExecutor implements Executor {
     private final Executor executor;
     private final ArrayDeque<Runnable> line = new ArrayDeque<>();
     private boolean runs;
 
-    SerialExecutor(Executor executor) {
+    public SerialExecutor(Executor executor) {
         this.executor = executor;
     }
 
-    /** @param task must not fail */
+    /** Queues a task, which must not fail. */
     @Override
     public void execute(Runnable task) {
         synchronized (line) {

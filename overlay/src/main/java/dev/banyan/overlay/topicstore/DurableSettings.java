@@ -1,0 +1,32 @@
+package dev.banyan.overlay.topicstore;
+
+import java.util.List;
+import dev.banyan.overlay.live.core.TopicFilter;
+import java.time.Duration;
+import dev.banyan.tree.config.Section;
+
+/**
+ * The settings of durable topics in {@code banyan.topic}.
+ *
+ * @param patterns the topics that this node stores
+ * @param storeWait how long a subscription waits for a store that is offline
+ */
+public record DurableSettings(List<String> patterns, Duration maxAge, long maxBytes, Duration storeWait) {
+private static final int PATTERNS_MAX = 32;
+
+/** Reads {@code banyan.topic}; errors name the full key. */
+public static DurableSettings from(Section topic, int messageBytesMax) {
+List<String> patterns = topic.texts("durable");
+if (patterns.size() > PATTERNS_MAX) {
+throw topic.bad("durable", "must have at most " + PATTERNS_MAX + " patterns, had " + patterns.size());
+}
+for (String pattern : patterns) {
+try {
+TopicFilter unused = new TopicFilter(pattern);
+} catch (IllegalArgumentException e) {
+throw topic.bad("durable", "'" + pattern + "' is not a topic pattern: " + e.getMessage());
+}
+}
+return new DurableSettings(patterns, topic.positiveDuration("durable-max-age"), topic.bytesBetween(2L * messageBytesMax, 1L << 43, "durable-max-bytes"), topic.duration("store-wait"));
+}
+}

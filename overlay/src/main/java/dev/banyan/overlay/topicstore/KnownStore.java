@@ -1,0 +1,49 @@
+package dev.banyan.overlay.topicstore;
+
+import java.util.List;
+import dev.banyan.overlay.live.core.TopicFilter;
+
+/**
+ * A storing node.
+ *
+ * @param id changes when the store is erased
+ * @param address its {@link StoreMailbox}, which changes with each start
+ * @param patterns empty if the node no longer stores anything
+ * @param offlineSinceMillis 0 while it is online
+ */
+record KnownStore(String node, long id, String address, List<String> patterns, long maxAgeMillis, long offlineSinceMillis) {
+boolean online() {
+return offlineSinceMillis == 0;
+}
+
+KnownStore offline(long nowMillis) {
+return online() ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis) : this;
+}
+
+/** Whether it stores a topic, or some topic that matches the key of a pattern. */
+boolean storesAnyOf(String key) {
+return stores(key, false);
+}
+
+/** Whether it stores a topic, or every topic that matches the key of a pattern. */
+boolean storesAllOf(String key) {
+return stores(key, true);
+}
+
+private boolean stores(String key, boolean all) {
+TopicFilter wanted = TopicFilter.ofKey(key);
+return patterns.stream().anyMatch(pattern -> wanted == null ? new TopicFilter(pattern).matches(key) : overlaps(pattern.split("\\.", -1), wanted.text().split("\\.", -1), all));
+}
+
+private static boolean overlaps(String[] stored, String[] wanted, boolean all) {
+for (int i = 0; i < Math.min(stored.length, wanted.length); i++) {
+if (stored[i].equals(">") || wanted[i].equals(">")) {
+return !all || stored[i].equals(">");
+}
+if (!stored[i].equals("*") && !stored[i].equals(wanted[i]) && (all || !wanted[i].equals("*"))) {
+return false;
+}
+}
+return stored.length == wanted.length;
+}
+}

@@ -1,0 +1,66 @@
+package dev.banyan.overlay.topicstore;
+
+import java.util.Set;
+import dev.banyan.overlay.PublisherId;
+import java.util.List;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+
+/** The requests to a store, all idempotent, and its responses. The names of types and components are the wire format. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+@JsonSubTypes.Type(value = StoreMessage.ListStreams.class, name = "list"),
+@JsonSubTypes.Type(value = StoreMessage.Page.class, name = "page"),
+@JsonSubTypes.Type(value = StoreMessage.Read.class, name = "read"),
+@JsonSubTypes.Type(value = StoreMessage.Content.class, name = "content"),
+@JsonSubTypes.Type(value = StoreMessage.Confirm.class, name = "confirm"),
+@JsonSubTypes.Type(value = StoreMessage.Confirmed.class, name = "confirmed"),
+@JsonSubTypes.Type(value = StoreMessage.Failed.class, name = "failed")
+})
+sealed interface StoreMessage {
+/** The start time that excludes no message. */
+long ANY_TIME = Long.MIN_VALUE;
+
+/**
+ * Lists the streams that have changed after a revision, in that order.
+ *
+ * @param keys topic names, or keys of patterns
+ * @param sinceMicros omits streams whose messages are all older, except those of the publishers in {@code always}
+ */
+record ListStreams(List<String> keys, long afterRevision, long sinceMicros, Set<PublisherId> always, boolean withContent) implements StoreMessage {}
+
+/**
+ * Answers {@link ListStreams}.
+ *
+ * @param revision where the next page starts
+ * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
+ * @param forgottenMicros their latest publication time
+ */
+record Page(List<StreamSummary> streams, long revision, boolean more, long forgottenRevision, long forgottenMicros) implements StoreMessage {}
+
+/** Reads the first stored messages within a range. */
+record Read(StreamKey stream, long from, long to, long sinceMicros) implements StoreMessage {}
+
+/**
+ * Answers {@link Read}.
+ *
+ * @param chunks without a hole between them
+ * @param last the highest number that the store knows to exist
+ * @param tooEarly the messages up to this number precede the start time
+ */
+record Content(List<Chunk> chunks, long last, long tooEarly) implements StoreMessage {}
+
+/** Asks for a response when a range is synced, or its write has failed, or a few seconds have passed. */
+record Confirm(StreamKey stream, long from, long to) implements StoreMessage {}
+
+/**
+ * Answers {@link Confirm}.
+ *
+ * @param failedUpTo the highest number that could not be written; 0 for none
+ */
+record Confirmed(NumberRanges synced, long failedUpTo, String cause) implements StoreMessage {}
+
+/** Answers any request, and stands in for a response that did not arrive. */
+record Failed(String cause) implements StoreMessage {}
+}
