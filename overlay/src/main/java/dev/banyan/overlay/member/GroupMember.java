@@ -128,7 +128,7 @@ private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.c
         this.state = new StateBinding(this, name, valueBytesMax);
         CurrentStreams streams = new CurrentStreams(() -> session().streams());
 // Before the lifecycle, which would have to be stopped if the store cannot be opened.
-this.durableTopics = new DurableTopics(new DurableTopics.Wiring(self, services.stateDirectory().map(directory -> directory.resolve("topics").resolve(name)), settings.topic().durable(), streams, state.tables(), state.questions(), settings.state().messageBytes(), host.nanoClock(), () -> awaitsContact));
+this.durableTopics = new DurableTopics(new DurableTopics.Wiring(self, services.stateDirectory().map(directory -> directory.resolve("topics").resolve(name)), settings.topic().durable(), streams, state.tables(), state.questions(), settings.state().messageBytesMax() / 2, host.nanoClock(), () -> awaitsContact));
 this.releases = new Releases(self, state.questions(), valueBytesMax, storage, this::sender, this::resolve);
         this.lifecycle = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(

@@ -504,10 +504,13 @@ acknowledge(() -> complete(
                 if (over.isEmpty()) {
                     over(reason);
                 }
+
                 if (stored != null) {
 stored.fail(reason);
 }
-OverlayException refusal = refusal(reason);
+
+                OverlayException refusal = refusal(withheld == null ? reason : reason + ", and " + ALONE);
+
                 fail(receipts.takeAll(), waiting -> refusal);
             }
         }

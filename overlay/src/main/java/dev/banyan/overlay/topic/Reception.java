@@ -102,6 +102,11 @@ forOthers = listener;
         return workedOffBytes;
     }
 
+    /** Drops no message for want of room. The stream protocol bounds how many arrive in part at a time. */
+    void neverDrop() {
+        unfinished.removeLimit();
+    }
+
     /** Bytes that are kept of messages that have come in part. */
     long unfinishedBytes() {
         return unfinished.heldBytes();

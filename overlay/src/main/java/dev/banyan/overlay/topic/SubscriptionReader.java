@@ -53,6 +53,9 @@ ReplayRequest request = new ReplayRequest(wiring.key(), options, start(options.b
 StoredSubscription replay = wiring.durable().flatMap(stores -> stores.subscribe(request)).orElse(null);
 if (replay == null) {
 reception.skip(options.processed(), options.startTime());
+if (policy(options.basic().slowPolicy()) == SlowPolicy.BLOCK) {
+reception.neverDrop();
+}
 incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
 } else {
 reception.onForOthers(replay::skipped);
@@ -60,6 +63,7 @@ durable = options.durableName().isPresent() ? replay : null;
 incoming = replay;
 }
 grant();
+
     }
 
     private static StartAt start(SubscribeOptions.Start start) {
