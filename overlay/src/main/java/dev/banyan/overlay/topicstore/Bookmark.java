@@ -16,9 +16,6 @@ boolean closed;
 /** Whether messages from before the start time are still being skipped. */
 boolean early;
 
-/** The listing pass during which the stream was last heard of. */
-long pass;
-
 /** The latest run of skipped messages, which counts as processed once its predecessor does. */
 private long skippedFrom;
 

@@ -91,8 +91,8 @@ String remedy = "; choose another name, or delete one with 'banyan topics --dele
 if (unreadable.containsKey(name)) {
 throw new OverlayException(unreadable.get(name) + remedy);
 }
-if (known != null && !known.key.equals(key)) {
-throw new OverlayException("the durable name " + name + " belongs to " + TopicFilter.display(known.key) + remedy);
+if (known != null && !describe(known.key).equals(describe(key))) {
+throw new OverlayException("the durable name " + name + " belongs to " + describe(known.key) + remedy);
 }
 if (known == null && positions.size() >= NAMES_MAX) {
 throw new OverlayException("this node has reached its limit of " + NAMES_MAX + " durable names" + remedy);
@@ -103,6 +103,12 @@ throw new OverlayException("the durable name " + name + " differs from another o
 }
 inUse.add(name);
 return Optional.ofNullable(known);
+}
+
+/** A pattern without wildcards is the same as the topic of that name. */
+private static String describe(String key) {
+String text = TopicFilter.display(key);
+return !text.equals(key) && (text.contains("*") || text.contains(">")) ? "the pattern " + text : "the topic " + text;
 }
 
 void create(String name, ReadPosition position, Runnable created, Consumer<String> failed) {

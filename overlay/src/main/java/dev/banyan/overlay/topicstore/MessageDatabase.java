@@ -37,7 +37,7 @@ private static final String SCHEMA = """
     CREATE TABLE peers (node TEXT PRIMARY KEY, scope TEXT, revision INTEGER) WITHOUT ROWID;
     CREATE TABLE streams (id INTEGER PRIMARY KEY, topic TEXT, node TEXT, life INTEGER, number INTEGER,
         revision INTEGER, synced BLOB, last INTEGER, closed INTEGER, micros INTEGER,
-        source_store INTEGER, source_revision INTEGER, messages INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
+        messages INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
         expired INTEGER DEFAULT 0, expired_micros INTEGER DEFAULT 0, UNIQUE (topic, node, life, number));
     CREATE INDEX changes ON streams (revision);
     CREATE INDEX tombstones ON streams (revision) WHERE messages = 0;
@@ -53,7 +53,7 @@ private record StreamRow(long id, StreamSummary summary, long bytes, long expire
 static StreamRow read(ResultSet row) throws SQLException {
 StreamKey key = new StreamKey(row.getString("topic"), new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
 NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
-StreamSummary summary = new StreamSummary(key, row.getLong("revision"), synced, row.getLong("last"), row.getBoolean("closed"), row.getLong("micros"), row.getLong("source_store"), row.getLong("source_revision"), List.of());
+StreamSummary summary = new StreamSummary(key, row.getLong("revision"), synced, row.getLong("last"), row.getBoolean("closed"), row.getLong("micros"),  List.of());
 return new StreamRow(row.getLong("id"), summary, row.getLong("bytes"), row.getLong("expired"), row.getLong("expired_micros"));
 }
 }
@@ -159,8 +159,8 @@ return;
 long revision = Math.max(counter("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
 raise("revision", revision);
 addBytes(bytes);
-StoreUpdate newest = updates.get(updates.size() - 1);
-sql.update("UPDATE streams SET revision = ?, synced = ?, last = ?, closed = ?, micros = ?, source_store = ?, source_revision = ?, messages = messages + ?, bytes = bytes + ? WHERE id = ?", revision, synced.encode(), last, closed, micros, newest.last() == last ? newest.sourceStore() : 0L, newest.sourceRevision(), messages, bytes, row.id());
+
+sql.update("UPDATE streams SET revision = ?, synced = ?, last = ?, closed = ?, micros = ?, messages = messages + ?, bytes = bytes + ? WHERE id = ?", revision, synced.encode(), last, closed, micros,  messages, bytes, row.id());
 }
 
 private void delete(ChunkRow chunk) throws SQLException {

@@ -11,16 +11,13 @@ import java.util.LinkedHashMap;
 import java.util.Iterator;
 
 /**
- * The position of a subscription: for each store, the revision up to which it has been listed, and a {@link Bookmark} for each stream that is unfinished or
- * recent. Forgetting a finished stream can cause a duplicate, but never a loss. No clock, no IO.
+ * The position of a subscription: for each store, the revision up to which it has been listed, and a {@link Bookmark} for each stream that is unfinished.
+ * Forgetting a processed stream can cause a duplicate, but never a loss. No clock, no IO.
  */
 final class ReadPosition {
 static final int VERSION = 1;
 
-/** Finished streams are remembered in this number, because live retention may offer them again. */
-static final int RECENT_MAX = 8192;
-
-/** Beyond this, finished streams are forgotten even if some store has not listed them. */
+/** Beyond this, processed streams are forgotten even if they may continue. */
 static final int BOOKMARKS_MAX = 200_000;
 
 private static final int CURSORS_MAX = 1024;
@@ -28,17 +25,16 @@ private static final int CURSORS_MAX = 1024;
 /**
  * The progress of listing one store.
  *
- * @param complete the revision at which a listing last reached the end; a stream that changes during a listing moves to a later page
  * @param forgotten the {@link StoreMessage.Page#forgottenRevision} that has been accounted for
  */
-record StoreCursor(long store, long revision, long complete, long forgotten) {}
+record StoreCursor(long store, long revision,  long forgotten) {}
 
 record SavedBookmark(StreamKey stream, long done, long known, boolean closed, boolean early) {}
 
 record SavedStart(PublisherId publisher, long done) {}
 
 /** The content of a durable subscriber's file. */
-record Saved(int version, String key, long sinceMicros, boolean owesNotice, List<SavedStart> starts, List<StoreCursor> cursors, List<SavedBookmark> bookmarks) {}
+record Saved(int version, String key, long sinceMicros, boolean owesNotice, List<SavedStart> starts, List<StoreCursor> cursors, List<SavedBookmark> bookmarks, List<FinishedPublishers.Block> finished) {}
 
 final String key;
 final long sinceMicros;
@@ -52,7 +48,7 @@ boolean dirty;
 private final Map<PublisherId, Long> starts;
 private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 private final Map<PublisherId, Bookmark> bookmarks = new LinkedHashMap<>();
-private long pass;
+private final FinishedPublishers finished = new FinishedPublishers();
 
 ReadPosition(String key, long sinceMicros, Map<PublisherId, Long> starts) {
 this.key = key;
@@ -71,12 +67,13 @@ bookmark.known = from.known();
 bookmark.closed = from.closed();
 bookmark.early = from.early();
 }
+saved.finished().forEach(position.finished::addAll);
 position.dirty = false;
 return position;
 }
 
 Saved save() {
-return new Saved(VERSION, key, sinceMicros, owesNotice, starts.entrySet().stream().map(start -> new SavedStart(start.getKey(), start.getValue())).toList(), List.copyOf(cursors.values()), bookmarks.values().stream().map(mark -> new SavedBookmark(mark.stream, mark.done, mark.known, mark.closed, mark.early)).toList());
+return new Saved(VERSION, key, sinceMicros, owesNotice, starts.entrySet().stream().map(start -> new SavedStart(start.getKey(), start.getValue())).toList(), List.copyOf(cursors.values()), bookmarks.values().stream().map(mark -> new SavedBookmark(mark.stream, mark.done, mark.known, mark.closed, mark.early)).toList(), finished.blocks());
 }
 
 Collection<Bookmark> bookmarks() {
@@ -96,14 +93,18 @@ bookmark.done = starts.getOrDefault(stream.publisher(), unwanted);
 bookmark.early = sinceMicros != StoreMessage.ANY_TIME && !starts.containsKey(stream.publisher());
 }
 bookmarks.put(stream.publisher(), bookmark);
-bookmark.pass = pass;
+
 dirty = true;
 return bookmark;
 }
 
-/** Records what a store has listed. Returns null for the copy of a stream that is finished and forgotten. */
+boolean isFinished(PublisherId publisher) {
+return !bookmarks.containsKey(publisher) && finished.contains(publisher);
+}
+
+/** Records what a store has listed. Returns null if the stream is finished. */
 @Nullable Bookmark listed(StreamSummary summary, long unwanted) {
-if (find(summary.stream().publisher()) == null && summary.sourceStore() != 0 && cursor(summary.sourceStore()).complete() >= summary.sourceRevision()) {
+if (isFinished(summary.stream().publisher())) {
 return null;
 }
 Bookmark bookmark = bookmark(summary.stream(), unwanted);
@@ -113,7 +114,7 @@ return bookmark;
 }
 
 private StoreCursor cursor(long store) {
-return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, 0));
+return cursors.getOrDefault(store, new StoreCursor(store, 0, 0));
 }
 
 StoreMessage.ListStreams nextPage(long store, boolean withContent) {
@@ -123,7 +124,7 @@ return new StoreMessage.ListStreams(List.of(key), cursor(store).revision(), sinc
 /** Moves past a page, and returns whether the store has forgotten streams that this subscription may have wanted. */
 boolean advance(long store, StoreMessage.Page page) {
 StoreCursor before = cursor(store);
-StoreCursor after = new StoreCursor(store, page.revision(), page.more() ? before.complete() : page.revision(), page.forgottenRevision());
+StoreCursor after = new StoreCursor(store, page.revision(),  page.forgottenRevision());
 dirty |= !after.equals(before);
 cursors.remove(store);
 cursors.put(store, after);
@@ -133,16 +134,16 @@ cursors.remove(cursors.keySet().iterator().next());
 return page.forgottenRevision() > Math.max(before.revision(), before.forgotten()) && page.forgottenMicros() >= sinceMicros;
 }
 
-/** Every store has been listed to its end, so none will list a closed stream again that it did not list in this pass. */
-void passCompleted(Predicate<Bookmark> inUse) {
-forget(RECENT_MAX, bookmark -> bookmark.closed && bookmark.pass < pass && !inUse.test(bookmark));
-pass++;
+/** Replaces the bookmarks of finished streams by a bit each. */
+void compact(Predicate<Bookmark> inUse) {
+forget(0, bookmark -> bookmark.closed && !inUse.test(bookmark));
 }
 
 /** Returns false if too many streams are unfinished. */
 boolean makeRoom(Predicate<Bookmark> inUse) {
 if (bookmarks.size() > BOOKMARKS_MAX) {
-forget(BOOKMARKS_MAX - RECENT_MAX, inUse.negate());
+compact(inUse);
+forget(BOOKMARKS_MAX * 9 / 10, inUse.negate());
 }
 return bookmarks.size() <= BOOKMARKS_MAX;
 }
@@ -152,6 +153,9 @@ for (Iterator<Bookmark> oldest = bookmarks.values().iterator(); bookmarks.size()
 Bookmark bookmark = oldest.next();
 if (bookmark.done >= bookmark.known && dispensable.test(bookmark)) {
 oldest.remove();
+if (bookmark.closed) {
+finished.add(bookmark.stream.publisher());
+}
 dirty = true;
 }
 }

@@ -46,6 +46,7 @@ if (keepsNewest && newest.size() <= ReadPosition.BOOKMARKS_MAX) {
 newest.merge(summary.stream().topic(), summary, (one, other) -> one.micros() > other.micros() ? one : other);
 }
 }
+position.compact(bookmark -> false);
 position.makeRoom(bookmark -> false);
 }
 
@@ -59,6 +60,7 @@ for (StreamSummary summary : newest.values()) {
 Bookmark bookmark = position.bookmark(summary.stream(), 0);
 bookmark.known = Math.max(bookmark.known, summary.last());
 bookmark.done = bookmark.known - 1;
+bookmark.closed |= summary.closed();
 }
 cancel();
 done.run();

@@ -62,7 +62,7 @@ pause(() -> copy(page));
 }
 
 private void copy(StoreMessage.Page page) {
-write(page.streams().stream().map(source -> StoreUpdate.copied(peer.id(), source, source.content())).toList(), () -> store.access(database -> holes(database, page), holes -> fill(holes, page.revision()), cause -> pause(this::resume)));
+write(page.streams().stream().map(source -> StoreUpdate.copied(source, source.content())).toList(), () -> store.access(database -> holes(database, page), holes -> fill(holes, page.revision()), cause -> pause(this::resume)));
 }
 
 private void write(List<StoreUpdate> updates, Runnable then) {
@@ -105,7 +105,7 @@ long reached = chunks.isEmpty() ? hole.to() : chunks.get(chunks.size() - 1).last
 if (reached < hole.to()) {
 holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));
 }
-write(List.of(StoreUpdate.copied(peer.id(), hole.source(), chunks)), () -> fill(holes, revision));
+write(List.of(StoreUpdate.copied(hole.source(), chunks)), () -> fill(holes, revision));
 });
 }
 }

@@ -102,6 +102,9 @@ advance();
 }
 
 void started(StreamKey key, long fromNumber) {
+if (position.isFinished(key.publisher())) {
+return;
+}
 boolean stored = !context.catalog.of(key.topic()).isEmpty();
 boolean isNew = position.find(key.publisher()) == null;
 if (isNew && stored && !output.acknowledges && due.size() > BACKLOG_MAX) {
@@ -172,7 +175,7 @@ notifyInterruption();
 }
 for (StreamSummary summary : summaries) {
 boolean isNew = position.find(summary.stream().publisher()) == null;
-Bookmark bookmark = position.listed(summary, firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0);
+Bookmark bookmark = position.listed(summary, unwanted(summary));
 if (bookmark != null) {
 MergedStream stream = stream(bookmark);
 if (isNew && earliest) {
@@ -188,9 +191,13 @@ owe(stream);
 public void passEnded(boolean complete) {
 endFirstPass();
 allListed = replaying && listing.unlisted().stream().noneMatch(context.catalog::isAwaited);
-if (complete) {
-position.passCompleted(this::isInUse);
+
 }
+
+/** As for live streams, a start number does not apply to an open publisher that has not reached it. */
+private long unwanted(StreamSummary summary) {
+long before = firstPass && !start.isLatest() ? Math.max(0, start.number() - 1) : 0;
+return summary.closed() || summary.last() >= before ? before : 0;
 }
 
 private void endFirstPass() {
@@ -224,6 +231,7 @@ if (context.host.hasElapsed(RETRY, retriedNanos)) {
 retriedNanos = context.host.nanos();
 due.addAll(stalled);
 streams.values().removeIf(stream -> stream.isDispensable() && !due.contains(stream));
+position.compact(this::isInUse);
 }
 advance();
 }

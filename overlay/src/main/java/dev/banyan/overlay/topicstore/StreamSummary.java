@@ -9,13 +9,12 @@ import java.util.List;
  * @param synced the messages that the store has synced, including those that have expired since
  * @param last the highest number that is known to exist
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
- * @param sourceStore the store from which the last change was copied, whose summary covered this one; 0 for none
  * @param content all stored messages, if they are few and were requested
  */
-record StreamSummary(StreamKey stream, long revision, NumberRanges synced, long last, boolean closed, long micros, long sourceStore, long sourceRevision, List<Chunk> content) {
+record StreamSummary(StreamKey stream, long revision, NumberRanges synced, long last, boolean closed, long micros,  List<Chunk> content) {
 static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
 StreamSummary with(List<Chunk> chunks) {
-return new StreamSummary(stream, revision, synced, last, closed, micros, sourceStore, sourceRevision, chunks);
+return new StreamSummary(stream, revision, synced, last, closed, micros,  chunks);
 }
 }

@@ -31,7 +31,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 import static dev.banyan.overlay.Patience.SOON;
-import static dev.banyan.overlay.Patience.await;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
@@ -203,7 +203,7 @@ first.waitUntilReady(SOON);
 assertThatThrownBy(() -> topic("a", "orders.one").listen(options, delivery -> {}).waitUntilReady(SOON)).hasMessageContaining("single is in use");
 assertThatThrownBy(() -> Await.result(party.at("a").deleteDurableName("single"), SOON)).hasMessageContaining("single is in use");
 Await.result(first.drain(), SOON);
-assertThatThrownBy(() -> replay("a", "orders.two", options)).hasMessageContaining("belongs to orders.one");
+assertThatThrownBy(() -> replay("a", "orders.two", options)).hasMessageContaining("belongs to the topic orders.one");
 assertThat(Await.result(party.at("a").deleteDurableName("single"), SOON)).isTrue();
 assertThat(replay("a", "orders.two", options)).isEmpty();
 }
