@@ -12,11 +12,11 @@ step() {
     "$@"
 }
 
-# Installs the Debian packages of the programs that are missing. Each argument is PROGRAM or PROGRAM:PACKAGE.
+# Installs the Debian packages of the programs that are missing. Each argument is PROGRAM, PROGRAM:PACKAGE or /PATH:PACKAGE.
 install_programs() {
     local program missing=()
     for program; do
-        command -v "${program%:*}" >/dev/null || missing+=("${program#*:}")
+        command -v "${program%:*}" >/dev/null || [[ $program == /* && -e ${program%:*} ]] || missing+=("${program#*:}")
     done
     ((${#missing[@]})) || return 0
     if ((EUID)) || ! command -v apt-get >/dev/null; then
@@ -33,7 +33,8 @@ install_build_tools() {
 
 install_test_tools() {
     install_programs docker-registry skopeo ctr:containerd tinyproxy:tinyproxy-bin getfattr:attr getfacl:acl getcap:libcap2-bin \
-        nginx:nginx-light curl openssl chromium chromedriver:chromium-driver ip:iproute2 iptables strace promtool:prometheus aria2c:aria2 debootstrap
+        nginx:nginx-light curl openssl chromium chromedriver:chromium-driver ip:iproute2 iptables strace promtool:prometheus aria2c:aria2 debootstrap \
+        python3 node:nodejs /usr/share/nodejs/eventsource:node-eventsource
     # Debian does not package the API server for the test of the Helm chart.
     if ! command -v kube-apiserver >/dev/null; then
         if ! command -v micromamba >/dev/null; then

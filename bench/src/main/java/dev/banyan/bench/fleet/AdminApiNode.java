@@ -103,7 +103,7 @@ final class AdminApiNode implements FleetNode {
 
     @Override
     public CompletableFuture<?> subscribe(MessageCheck check) {
-        LineStream lines = client().topics().subscribe(CHANNEL, "latest", "demote");
+        LineStream lines = client().topics().subscribe(CHANNEL, Map.of("from", "latest"));
         CompletableFuture<Boolean> ready = new CompletableFuture<>();
         Loopback.daemon("subscriber", () -> {
             try {
@@ -136,9 +136,7 @@ final class AdminApiNode implements FleetNode {
                                 sink.accept(MessageCheck.message(number).getBytes(StandardCharsets.UTF_8));
                             }
                         },
-                        "all",
-                        List.of(),
-                        Optional.empty(),
+                        Map.of("ack", "all"),
                         receipt::set);
         PublishReport.OfMessage last = Objects.requireNonNull(receipt.get(), "the publisher got no receipt");
         return new Acknowledged(

@@ -1,6 +1,6 @@
 package dev.banyan.overlay.admission;
 
-import org.apache.pekko.actor.AbstractActor;
+import org.apache.pekko.actor.AbstractActorWithTimers;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.actor.Props;
 import org.apache.pekko.actor.Terminated;
@@ -12,23 +12,30 @@ import org.apache.pekko.util.ByteString;
  * Relays between an accepted socket and the stream that serves it. It reads the first bytes itself, so that a silent connection costs
  * no stream and no TLS buffers. The socket is reset when this actor stops.
  */
-final class GatedConnection extends AbstractActor {
+final class GatedConnection extends AbstractActorWithTimers {
+/** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */
+private static final int IDLE_TICKS = 8;
+
+private enum Timer { IDLE }
+
     private static final String FRAME_SIZE = "pekko.remote.artery.advanced.maximum-frame-size";
 
     private final ActorRef socket;
     private final Tcp.Connected addresses;
-    private final PortGate.Handshake handshake;
+    private final PortGate gate;
+private int idleTicks;
+
     /** Bytes received before the stream requested data. */
     private ByteString held = ByteString.emptyByteString();
 
-    private GatedConnection(ActorRef socket, Tcp.Connected addresses, PortGate.Handshake handshake) {
+    private GatedConnection(ActorRef socket, Tcp.Connected addresses, PortGate gate) {
         this.socket = socket;
         this.addresses = addresses;
-        this.handshake = handshake;
+        this.gate = gate;
     }
 
-    static Props props(ActorRef socket, Tcp.Connected addresses, PortGate.Handshake handshake) {
-        return Props.create(GatedConnection.class, () -> new GatedConnection(socket, addresses, handshake));
+    static Props props(ActorRef socket, Tcp.Connected addresses, PortGate gate) {
+        return Props.create(GatedConnection.class, () -> new GatedConnection(socket, addresses, gate));
     }
 
     /** Registers with the same options as a Pekko stream does. */
@@ -53,7 +60,7 @@ final class GatedConnection extends AbstractActor {
     private void hold(ByteString data) {
         held = held.concat(data);
         tellListener(new GatedListener.DataArrived());
-        FirstFrame frame = handshake == PortGate.Handshake.ARTERY_FRAME
+        FirstFrame frame = gate.handshake() == PortGate.Handshake.ARTERY_FRAME
                 ? FirstFrame.of(
                         held, getContext().getSystem().settings().config().getBytes(FRAME_SIZE))
                 : FirstFrame.COMPLETE;
@@ -65,14 +72,26 @@ final class GatedConnection extends AbstractActor {
     }
 
     private Receive relaying(ActorRef stream) {
-        return receiveBuilder()
+if (gate.handshake() == PortGate.Handshake.HTTP_REQUEST) {
+getTimers().startTimerWithFixedDelay(Timer.IDLE, Timer.IDLE, gate.timeout().dividedBy(IDLE_TICKS));
+}
+return receiveBuilder()
+.matchEquals(Timer.IDLE, tick -> {
+idleTicks = gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
+if (idleTicks > IDLE_TICKS) {
+stop();
+}
+})
                 .match(Terminated.class, end -> stop())
                 .matchEquals(TcpMessage.resumeReading(), resume -> !held.isEmpty(), resume -> {
                     stream.tell(new Tcp.Received(held), getSelf());
                     held = ByteString.emptyByteString();
                 })
                 .match(Tcp.Command.class, command -> socket.tell(command, getSelf()))
-                .matchAny(event -> stream.tell(event, getSelf()))
+                .matchAny(event -> {
+idleTicks = 0;
+stream.tell(event, getSelf());
+})
                 .build();
     }
 

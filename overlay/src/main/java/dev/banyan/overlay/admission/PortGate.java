@@ -1,5 +1,8 @@
 package dev.banyan.overlay.admission;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletionStage;
+import java.util.Map;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import org.apache.pekko.actor.ActorRef;
@@ -24,7 +27,8 @@ public final class PortGate extends Inet.AbstractSocketOption {
     private final String name;
     private final Handshake handshake;
     private final Duration timeout;
-    private volatile @Nullable ActorRef listener;
+    private final Map<InetSocketAddress, CompletionStage<?>> held = new ConcurrentHashMap<>();
+private volatile @Nullable ActorRef listener;
 
     PortGate(String name, Handshake handshake, Duration timeout) {
         this.name = name;
@@ -36,7 +40,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
      * Creates the gate of an HTTP server, which must report {@link #requested} and {@link #authenticated}.
      *
      * @param name of the port in the log
-     * @param timeout longest time to the next request of an unauthenticated connection
+     * @param timeout longest time to the next request of an unauthenticated connection, and longest silence of any connection
      */
     public static PortGate forHttp(String name, Duration timeout) {
         return new PortGate(name, Handshake.HTTP_REQUEST, timeout);
@@ -52,7 +56,17 @@ public final class PortGate extends Inet.AbstractSocketOption {
         tell(new GatedListener.Authenticated(peer));
     }
 
-    String name() {
+    /** Lets the connection from this peer be silent until its response is ready. */
+public void hold(InetSocketAddress peer, CompletionStage<?> response) {
+held.put(peer, response);
+response.whenComplete((done, failure) -> held.remove(peer, response));
+}
+
+boolean isHeld(InetSocketAddress peer) {
+return held.containsKey(peer);
+}
+
+String name() {
         return name;
     }
 

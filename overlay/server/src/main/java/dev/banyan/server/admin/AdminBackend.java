@@ -1,5 +1,11 @@
 package dev.banyan.server.admin;
 
+import java.time.Duration;
+import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
@@ -144,15 +150,27 @@ public interface AdminBackend {
      *
      * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */
-    Source<Delivery<byte[]>, Subscription> subscribe(String topic, SubscribeOptions options);
+    Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options);
+
+/** As {@link #subscribe}, for all topics that match a pattern. */
+Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options);
+
+/** Returns how long the messages of a closed publisher are retained. */
+Duration topicRetention();
+
+/** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
+Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement);
+
+/** Returns the settings of this node's publishers and subscriptions. */
+TopicSettings topicSettings();
 
     /**
      * Returns a flow that opens a publisher on each materialization and emits acknowledgements in order; see {@link
-     * dev.banyan.overlay.Publisher#flow}.
+     * dev.banyan.overlay.Publisher#flow}. It first waits for the required subscribers.
      *
      * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
      */
-    Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options);
+    Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement);
 
     /** Returns the known topics, sorted by name. */
     CompletionStage<List<TopicReport>> topics();

@@ -1,5 +1,7 @@
 package dev.banyan.server.admin;
 
+import com.typesafe.config.ConfigFactory;
+import java.util.List;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.Optional;
@@ -13,6 +15,8 @@ import java.util.Optional;
  * @param requestTimeout timeout for reading a request, and again for responding to it
  * @param streamLimit maximum number of concurrent long-lived requests
  * @param readToken the read-only token, if one is configured
+ * @param subscriberLimit maximum number of subscriptions that use Server-Sent Events or a topic token
+ * @param topicTokens the tokens that allow only topics
  */
 public record AdminSettings(
         String host,
@@ -20,7 +24,7 @@ public record AdminSettings(
         int requestLimitBytes,
         Duration requestTimeout,
         int streamLimit,
-        Optional<AdminToken> readToken) {
+        Optional<AdminToken> readToken, int subscriberLimit, List<TopicToken> topicTokens) {
     /** Upper bound of {@code stream-limit}. Each stream occupies a connection, and other requests need some too. */
     public static final int STREAM_LIMIT_MAX = 48;
 
@@ -32,7 +36,12 @@ public record AdminSettings(
         this(host, port, requestLimitBytes, requestTimeout, streamLimit, Optional.empty());
     }
 
-    /** Reads and checks the section {@code banyan.admin}. */
+    /** Creates settings without topic tokens, and with the default limit on subscribers. */
+public AdminSettings(String host, int port, int requestLimitBytes, Duration requestTimeout, int streamLimit, Optional<AdminToken> readToken) {
+this(host, port, requestLimitBytes, requestTimeout, streamLimit, readToken, ConfigFactory.defaultReference().getInt("banyan.admin.subscriber-limit"), List.of());
+}
+
+/** Reads and checks the section {@code banyan.admin}. */
     public static AdminSettings from(Section section) {
         return new AdminSettings(
                 section.text("host"),
@@ -40,11 +49,11 @@ public record AdminSettings(
                 (int) section.bytesBetween(KIB, 16 * MIB, "request-limit", 64 * KIB),
                 section.positiveDuration("request-timeout"),
                 section.intBetween(1, STREAM_LIMIT_MAX, "stream-limit"),
-                ReadTokenFile.read(section, "read-token-file"));
+                ReadTokenFile.read(section, "read-token-file"), section.intBetween(1, 100_000, "subscriber-limit"), TopicTokensFile.read(section, "topic-tokens-file"));
     }
 
     /** Returns a copy with another port. A node keeps its bound port when it replaces its ActorSystem. */
     public AdminSettings withPort(int other) {
-        return new AdminSettings(host, other, requestLimitBytes, requestTimeout, streamLimit, readToken);
+        return new AdminSettings(host, other, requestLimitBytes, requestTimeout, streamLimit, readToken, subscriberLimit, topicTokens);
     }
 }

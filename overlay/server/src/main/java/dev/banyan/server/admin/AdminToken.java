@@ -5,7 +5,7 @@ import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
-/** A bearer token of the admin API: 256 random bits generated at each start, or the operator's read-only token. */
+/** A bearer token of the admin API: 256 random bits generated at each start, or one that the operator chose. */
 public final class AdminToken {
     private static final int RANDOM_BYTES = 32;
 
@@ -38,7 +38,17 @@ public final class AdminToken {
         return digits;
     }
 
-    /** Omits the secret, to keep it out of logs. */
+    @Override
+public boolean equals(Object other) {
+return other instanceof AdminToken token && matches(token.digits);
+}
+
+@Override
+public int hashCode() {
+return digits.hashCode();
+}
+
+/** Omits the secret, to keep it out of logs. */
     @Override
     public String toString() {
         return "an admin token";

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * such as Prometheus's.
  */
 final class ReadTokenFile {
-    private static final int LENGTH_MIN = 16;
+    static final int LENGTH_MIN = 16;
     private static final int LENGTH_MAX = 4096;
     /** As RFC 6750 writes bearer tokens. */
     private static final Pattern FORM = Pattern.compile("[A-Za-z0-9._~+/-]+=*");
@@ -44,7 +44,7 @@ final class ReadTokenFile {
         } catch (IOException e) {
             throw section.unavailable(key, "must name a file with a token; " + why(file, e));
         }
-        if (!FORM.matcher(token).matches() || token.length() < LENGTH_MIN) {
+        if (!isUsable(token)) {
             throw section.unavailable(
                     key,
                     "must name a file with a token of at least " + LENGTH_MIN
@@ -55,7 +55,11 @@ final class ReadTokenFile {
         return AdminToken.of(token);
     }
 
-    private static String why(Path file, IOException e) {
+    static boolean isUsable(String token) {
+return FORM.matcher(token).matches() && token.length() >= LENGTH_MIN;
+}
+
+private static String why(Path file, IOException e) {
         if (e instanceof NoSuchFileException) {
             return file.toAbsolutePath() + " does not exist; create it, for example with 'openssl rand -hex 32'";
         }

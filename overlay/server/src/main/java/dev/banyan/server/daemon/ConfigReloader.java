@@ -1,5 +1,7 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.server.admin.routes.TopicTokens;
+import dev.banyan.server.admin.TopicToken;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigRenderOptions;
@@ -35,18 +37,21 @@ final class ConfigReloader {
     private static final String SOURCE = "bulk.source-limit";
     private static final String CROSS_SITE = "bulk.cross-site-limit";
     private static final String LOG_LEVEL = "log-level";
-    private static final String LABELS = "labels.";
+    private static final String TOPIC_TOKENS = "admin.topic-tokens-file";
+private static final String LABELS = "labels.";
     private static final Set<String> CERTIFICATES =
             Set.of("security.certificate", "security.key", "security.trusted", "security.tls-library");
 
     private final OverlayNode node;
     private final GroupMember group;
     private final NodeProcess process;
+private final TopicTokens topicTokens;
     /** The values in effect, by key below {@code banyan}. */
     private final SortedMap<String, ConfigValue> current;
 
     /** @param settings those that the node was started with */
-    ConfigReloader(OverlayNode node, GroupMember group, NodeProcess process, OverlaySettings settings) {
+    ConfigReloader(OverlayNode node, GroupMember group, NodeProcess process, OverlaySettings settings, TopicTokens topicTokens) {
+this.topicTokens = topicTokens;
         this.node = node;
         this.group = group;
         this.process = process;
@@ -72,10 +77,12 @@ final class ConfigReloader {
     synchronized ReloadReport reload() {
         OverlaySettings reloaded;
         NodeSettings parsed;
+List<TopicToken> tokens;
         Optional<CertificateWatch> certificates;
         try {
             reloaded = process.settings();
             ServerSettings.validate(reloaded);
+tokens = ServerSettings.from(reloaded).admin().topicTokens();
             Config config = reloaded.config();
             parsed = NodeSettings.of(config);
             certificates = parsed.security().credentials().isPresent() ? node.certificates() : Optional.empty();
@@ -92,7 +99,7 @@ final class ConfigReloader {
                 .filter(key -> !Objects.equals(current.get(key), next.get(key)))
                 .forEach(key -> (isLive(key, certificates.isPresent()) ? live : needRestart).add(key));
         ReloadReport report = new ReloadReport(
-                changes(live, next),
+                Stream.concat(changes(live, next).stream(), topicTokens.replace(tokens).stream()).toList(),
                 changes(needRestart, next),
                 certificates.flatMap(reloadedWatch -> node.certificateStatus()).orElse(null));
         current.keySet().removeAll(live);
@@ -121,7 +128,7 @@ final class ConfigReloader {
                 || key.equals(DOWN)
                 || key.equals(SOURCE)
                 || key.equals(CROSS_SITE)
-                || key.equals(LOG_LEVEL)
+                || key.equals(LOG_LEVEL) || key.equals(TOPIC_TOKENS)
                 || key.startsWith(LABELS)
                 || (encrypted && CERTIFICATES.contains(key));
     }

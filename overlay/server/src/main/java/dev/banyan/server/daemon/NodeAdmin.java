@@ -1,5 +1,11 @@
 package dev.banyan.server.daemon;
 
+import java.time.Duration;
+import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
@@ -408,20 +414,42 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, SubscribeOptions options) {
+    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
         return group.topic(topic, TopicCodec.bytes()).subscribe(options);
     }
 
     @Override
-    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options) {
+    public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
+return group.topics(pattern, TopicCodec.bytes()).subscribe(options);
+}
+
+@Override
+public Duration topicRetention() {
+return Duration.ofMinutes(2);
+}
+
+@Override
+public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
+return group.topic(topic, TopicCodec.bytes()).publisher(options, requirement);
+}
+
+@Override
+public TopicSettings topicSettings() {
+return node.settings().group().topic();
+}
+
+@Override
+public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
         Topic<byte[]> open = group.topic(topic, TopicCodec.bytes());
-        return Flow.<byte[], Receipt, NotUsed>fromMaterializer((materializer, attributes) -> published(open, options))
+        return Flow.<byte[], Receipt, NotUsed>fromMaterializer((materializer, attributes) -> published(open, options, requirement))
                 .mapMaterializedValue(opened -> NotUsed.getInstance());
     }
 
-    private static Flow<byte[], Receipt, NotUsed> published(Topic<byte[]> topic, PublisherOptions options) {
+    private Flow<byte[], Receipt, NotUsed> published(Topic<byte[]> topic, PublisherOptions options, AckRequirement requirement) {
         try {
-            return topic.publisher(options).flow();
+            Publisher<byte[]> publisher = topic.publisher(options, requirement);
+CompletionStage<?> subscribed = publisher.awaitSubscribers(requirement.minMembers(), options.timeout().orElse(topicSettings().receiptTimeout()));
+return requirement.minMembers() == 0 ? publisher.flow() : Flow.<byte[]>create().mapAsync(1, value -> subscribed.thenApply(done -> value)).via(publisher.flow());
         } catch (OverlayException e) {
             return Flow.fromSinkAndSource(Sink.cancelled(), Source.failed(e));
         }

@@ -1,5 +1,7 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.server.admin.routes.TopicGateway;
+import dev.banyan.server.admin.routes.TopicTokens;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -54,6 +56,7 @@ public final class StandaloneNode implements AutoCloseable {
     private final AdminToken token;
     private final ConsoleSessions consoles = new ConsoleSessions();
     private final NodeAdmin backend;
+private final TopicGateway topics;
     private @Nullable AdminServer admin;
     private @Nullable MirrorServer mirror;
     private Optional<MetricsServer> metrics = Optional.empty();
@@ -67,7 +70,8 @@ public final class StandaloneNode implements AutoCloseable {
         this.adminSettings = admin;
         this.files = new AdminFiles(node.settings().stateDirectory().orElseThrow());
         this.token = files.newToken();
-        ConfigReloader reloader = new ConfigReloader(node, group, process, settings);
+        TopicTokens topicTokens = new TopicTokens(admin.topicTokens());
+ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
         this.backend = new NodeAdmin(node, group, () -> {
             ReloadReport report = reloader.reload();
             startIssuer(
@@ -76,7 +80,8 @@ public final class StandaloneNode implements AutoCloseable {
             reloadRecords();
             return report;
         });
-        this.ended = node.ended();
+        this.topics = new TopicGateway(backend, topicTokens);
+this.ended = node.ended();
     }
 
     /**
@@ -161,7 +166,7 @@ public final class StandaloneNode implements AutoCloseable {
         boolean first = admin == null;
         AdminSettings at = first ? adminSettings : adminSettings.withPort(boundAdminPort());
         try {
-            AdminServer server = AdminServer.start(system, at, token, consoles, backend)
+            AdminServer server = AdminServer.start(system, at, token, consoles, topics, backend)
                     .toCompletableFuture()
                     .get(adminSettings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
             files.address(server.address());

@@ -21,26 +21,28 @@ public record PublishReport(
      * The acknowledgement of one message.
      *
      * @param number starts at 1
-     * @param ack ALL
+     * @param ack ALL or STORED
      * @param members subscribing members that received it
      * @param departed members that were dropped meanwhile
      * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
+ * @param copies with STORED, the number of nodes that have at least stored it
      */
-    public record OfMessage(long number, String ack, int members, List<Departed> departed, boolean rootChanged) {
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+public record OfMessage(long number, String ack, int members, List<Departed> departed, boolean rootChanged, @Nullable Integer copies) {
         public OfMessage {
             departed = List.copyOf(departed);
         }
 
-        static OfMessage of(Receipt receipt) {
+        static OfMessage of(Receipt receipt, int copies) {
             return new OfMessage(
                     receipt.number(),
-                    receipt.ack().name(),
+                    copies > 0 ? "STORED" : receipt.ack().name(),
                     receipt.members(),
                     receipt.departed().stream()
                             .map(gone ->
                                     new Departed(gone.member(), gone.cause().name()))
                             .toList(),
-                    receipt.rootChanged());
+                    receipt.rootChanged(), copies > 0 ? copies : null);
         }
     }
 
@@ -51,8 +53,8 @@ public record PublishReport(
      */
     public record Departed(String member, String cause) {}
 
-    public static PublishReport receipts(List<Receipt> receipts) {
-        return new PublishReport(receipts.stream().map(OfMessage::of).toList(), null, null);
+    public static PublishReport receipts(List<Receipt> receipts, int copies) {
+        return new PublishReport(receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null);
     }
 
     public static PublishReport published(long messages) {

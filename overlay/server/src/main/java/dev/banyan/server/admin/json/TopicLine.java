@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * A line of a subscription. Which fields are set depends on the type.
  *
  * @param type ready (every later message will be delivered), message, gap (messages are missing), ended (a publisher
- *     closed or was lost) or error (the last line)
+ *     closed or was lost), replayed (all stored messages have been delivered) or error (the last line)
  * @param publisher NODE#INCARNATION/NUMBER
  * @param number the message's sequence number at its publisher
  * @param publishedAt by the publisher's clock, ISO 8601 in UTC
@@ -21,7 +21,9 @@ import org.jspecify.annotations.Nullable;
  * @param headers the message's headers as text, if it has any
  * @param from number of the first missing message
  * @param to number of the last missing message
- * @param cause SLOW, RELEASED or NO_ROOM for a gap; CLOSED or LOST for an ended publisher
+ * @param cause SLOW, RELEASED or NO_ROOM for a gap, or INTERRUPTED for an empty one that stands for an unknown loss; CLOSED or LOST for an ended publisher
+ * @param topic set in a subscription to a pattern
+ * @param ack in a durable subscription, the value that acknowledges this line and all earlier ones
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record TopicLine(
@@ -35,22 +37,40 @@ public record TopicLine(
         @Nullable Long from,
         @Nullable Long to,
         @Nullable String cause,
-        @Nullable String error) {
+        @Nullable String error, @Nullable String topic, @Nullable String ack) {
     public static final String READY = "ready";
     public static final String MESSAGE = "message";
     public static final String GAP = "gap";
     public static final String ENDED = "ended";
     public static final String ERROR = "error";
+public static final String REPLAYED = "replayed";
+public static final String INTERRUPTED = "INTERRUPTED";
 
     public static TopicLine ready() {
-        return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null);
+        return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     public static TopicLine error(String message) {
-        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, null, message);
+        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, null, message, null, null);
     }
 
-    public static TopicLine of(Delivery<byte[]> delivery) {
+    /** The notice is a gap, so that it reaches every client that handles gaps. */
+public static TopicLine interrupted() {
+return new TopicLine(GAP, "", null, null, null, null, null, 1L, 0L, INTERRUPTED, null, null, null);
+}
+
+/** Returns a copy that a durable subscriber can acknowledge. */
+public TopicLine withAck(String position) {
+return new TopicLine(type, publisher, number, publishedAt, value, base64, headers, from, to, cause, error, topic, position);
+}
+
+public static TopicLine of(Delivery<byte[]> delivery, @Nullable String topic) {
+if (delivery.marksInterruption()) {
+return interrupted();
+}
+if (delivery.marksEndOfReplay()) {
+return new TopicLine(REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null);
+}
         String who = delivery.publisher().toString();
         if (delivery instanceof Delivery.Message<byte[]> message) {
             String text = Payloads.text(message.value());
@@ -61,18 +81,14 @@ public record TopicLine(
                     message.publishedAt().toString(),
                     text,
                     text == null ? Base64.getEncoder().encodeToString(message.value()) : null,
-                    message.headers().isEmpty() ? null : texts(message.headers()),
-                    null,
-                    null,
-                    null,
-                    null);
+                    message.headers().isEmpty() ? null : texts(message.headers()), null, null, null, null, topic, null);
         }
         if (delivery instanceof Delivery.Gap<byte[]> gap) {
             String why = gap.reason().name();
-            return new TopicLine(GAP, who, null, null, null, null, null, gap.from(), gap.to(), why, null);
+            return new TopicLine(GAP, who, null, null, null, null, null, gap.from(), gap.to(), why, null, topic, null);
         }
         String why = ((Delivery.PublisherEnded<byte[]>) delivery).cause().name();
-        return new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null);
+        return new TopicLine(ENDED, who, null, null, null, null, null, null, null, why, null, topic, null);
     }
 
     private static Map<String, String> texts(Headers headers) {

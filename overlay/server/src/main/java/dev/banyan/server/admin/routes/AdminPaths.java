@@ -55,7 +55,7 @@ final class AdminPaths {
             "/v1/state/TABLE",
             "/v1/state/TABLE/remove",
             "/v1/questions/TOPIC",
-            "/v1/answers",
+            "/v1/answers", "/v1/topics/TOPIC/messages", "/v1/topics/TOPIC/batch", "/v1/topics/TOPIC/ack",
             "/v1/console",
             "/v1/limits",
             "/v1/reload",

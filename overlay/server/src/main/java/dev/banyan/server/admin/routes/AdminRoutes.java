@@ -51,7 +51,9 @@ final class AdminRoutes extends AllDirectives {
     private final HostRule hosts;
     private final PortGate gate;
     private final OpenStreams streams;
-    private final TopicRoutes topics;
+    private final TopicTokens topicTokens;
+private final PublishRoutes publishing;
+private final SubscribeRoutes subscribing;
     private final SendRoutes sending;
     private final DeferredResponses deferred;
     private final FetchRoutes fetching;
@@ -65,7 +67,7 @@ final class AdminRoutes extends AllDirectives {
             ActorSystem<?> system,
             AdminSettings settings,
             AdminToken token,
-            ConsoleSessions sessions,
+            ConsoleSessions sessions, TopicGateway topics,
             AdminBackend backend,
             HostRule hosts) {
         this.system = system;
@@ -75,7 +77,9 @@ final class AdminRoutes extends AllDirectives {
         this.hosts = hosts;
         this.gate = PortGate.forHttp("admin port", HttpSettings.idleTimeout(settings));
         this.streams = new OpenStreams(system, settings);
-        this.topics = new TopicRoutes(system, settings, backend, streams);
+        this.topicTokens = topics.tokens;
+this.publishing = new PublishRoutes(system, settings, backend, streams, topics);
+this.subscribing = new SubscribeRoutes(system, settings, backend, streams, topics);
         this.sending = new SendRoutes(backend, streams);
         this.deferred = new DeferredResponses(settings, streams);
         this.fetching = new FetchRoutes(system, deferred, backend, streams);
@@ -90,7 +94,12 @@ final class AdminRoutes extends AllDirectives {
     Route sealed() {
         Route guarded = extractRequest(request -> {
             peer(request).ifPresent(gate::requested);
-            // A page that has rebound its name to this address cannot know a token.
+            Optional<TopicAccess> application = bearer(request).flatMap(topicTokens::find);
+if (application.isPresent()) {
+peer(request).ifPresent(gate::authenticated);
+return concat(topics(request, application.get()), health(), complete(ErrorResponses.topicsOnly()));
+}
+// A page that has rebound its name to this address cannot know a token.
             if (hosts.allows(request.getUri().host()) || bearerScope(request).isPresent()) {
                 return concat(health(), console(), authorized(request));
             }
@@ -114,7 +123,7 @@ final class AdminRoutes extends AllDirectives {
 
     /** See {@link OpenStreams#drained}. */
     CompletableFuture<Done> streamsDrained(Duration timeout) {
-        return streams.drained(timeout);
+        return streams.drained(timeout).thenCombine(subscribing.drained(timeout), (first, second) -> first);
     }
 
     private Route health() {
@@ -261,21 +270,25 @@ final class AdminRoutes extends AllDirectives {
                         table -> post(() -> withoutParameters(() -> body(bytes -> state.remove(table, bytes))))));
     }
 
-    private Route topics() {
-        return concat(
-                path(
-                        segment("v1").slash("topics").slash(segment()).slash("messages"),
-                        topic -> get(() -> parameters(
-                                List.of(TopicRoutes.FROM, TopicRoutes.SLOW),
-                                values -> topics.messages(topic, values)))),
-                path(
-                        segment("v1").slash("topics").slash(segment()).slash("publish"),
-                        topic -> get(() -> parameters(
-                                List.of(TopicRoutes.ACK, TopicRoutes.TO, RequestBody.WHERE),
-                                values -> topics.publish(topic, values)))));
-    }
+    /** The routes that a topic token can use. */
+private Route topics(HttpRequest request, TopicAccess access) {
+return pathPrefix(segment("v1").slash("topics").slash(segment()), topic -> concat(
+path("messages", () -> concat(
+get(() -> parameters(SubscribeRoutes.PARAMETERS, values -> subscribing.messages(request, access, topic, new QueryParameters(values)))),
+postMessages(request, access, topic, false))),
+path("batch", () -> postMessages(request, access, topic, true)),
+path("ack", () -> post(() -> parameters(List.of(SubscribeRoutes.DURABLE), values -> body(bytes -> subscribing.acknowledge(access, topic, new QueryParameters(values), bytes)))))));
+}
 
-    private Route commands() {
+private Route postMessages(HttpRequest request, TopicAccess access, String topic, boolean batch) {
+return post(() -> parameters(PublishTarget.PARAMETERS, values -> publishing.post(request, access, PublishTarget.of(topic, new QueryParameters(values)), batch, response -> peer(request).ifPresent(peer -> gate.hold(peer, response)))));
+}
+
+private Route publisherSocket() {
+return path(segment("v1").slash("topics").slash(segment()).slash("publish"), topic -> get(() -> parameters(PublishTarget.PARAMETERS, values -> publishing.socket(PublishTarget.of(topic, new QueryParameters(values))))));
+}
+
+private Route commands() {
         return concat(
                 path(
                         segment("v1").slash("send"),
@@ -445,18 +458,18 @@ final class AdminRoutes extends AllDirectives {
 
     /** Returns the scope of the bearer token in the request; empty if it has no valid one. */
     private Optional<Scope> bearerScope(HttpRequest request) {
-        return request.getHeader(Authorization.class)
-                .map(Authorization::credentials)
-                .filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer"))
-                .map(HttpCredentials::token)
-                .flatMap(presented -> token.matches(presented)
+        return bearer(request).flatMap(presented -> token.matches(presented)
                         ? Optional.of(Scope.ALL)
                         : settings.readToken()
                                 .filter(read -> read.matches(presented))
                                 .map(read -> Scope.READING));
     }
 
-    private Route pathsOf(Scope scope, HttpRequest request) {
+    private static Optional<String> bearer(HttpRequest request) {
+return request.getHeader(Authorization.class).map(Authorization::credentials).filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer")).map(HttpCredentials::token);
+}
+
+private Route pathsOf(Scope scope, HttpRequest request) {
         peer(request).ifPresent(gate::authenticated);
         return scope == Scope.ALL
                 ? concat(
@@ -464,8 +477,7 @@ final class AdminRoutes extends AllDirectives {
                         transfers(),
                         values(),
                         deployments(),
-                        topics(),
-                        stateAndQueries(),
+                        topics(request, TopicAccess.ADMIN), publisherSocket(), stateAndQueries(),
                         commands(),
                         deploymentCommands())
                 : concat(reports(), transfers(), values(), deployments(), complete(ErrorResponses.readOnly()));

@@ -55,15 +55,15 @@ public final class AdminServer {
      */
     public static CompletionStage<AdminServer> start(
             ActorSystem<?> system, AdminSettings settings, AdminToken token, AdminBackend backend) {
-        return start(system, settings, token, new ConsoleSessions(), backend);
+        return start(system, settings, token, new ConsoleSessions(), new TopicGateway(backend, new TopicTokens(settings.topicTokens())), backend);
     }
 
-    /** Starts a server that continues the console sessions of a previous server of the node. */
+    /** Starts a server that continues the console sessions and the publishers of a previous server of the node. */
     public static CompletionStage<AdminServer> start(
             ActorSystem<?> system,
             AdminSettings settings,
             AdminToken token,
-            ConsoleSessions sessions,
+            ConsoleSessions sessions, TopicGateway topics,
             AdminBackend backend) {
         InetAddress address;
         try {
@@ -72,7 +72,7 @@ public final class AdminServer {
             return CompletableFuture.failedFuture(cannotListen(settings, "the host is unknown", e));
         }
         AdminRoutes routes =
-                new AdminRoutes(system, settings, token, sessions, backend, new HostRule(settings.host(), address));
+                new AdminRoutes(system, settings, token, sessions, topics, backend, new HostRule(settings.host(), address));
         return Http.get(system)
                 .newServerAt(address.getHostAddress(), settings.port())
                 .withSettings(

@@ -41,7 +41,7 @@ final class ErrorResponses extends AllDirectives {
                         StatusCodes.UNAUTHORIZED,
                         "missing or invalid token; send the header 'Authorization: Bearer TOKEN' with the content of "
                                 + AdminFiles.TOKEN + " in the node's state directory, or, for read-only requests,"
-                                + " of banyan.admin.read-token-file")
+                                + " of banyan.admin.read-token-file, or, for topics, a token of banyan.admin.topic-tokens-file")
                 .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
     }
 
@@ -53,7 +53,12 @@ final class ErrorResponses extends AllDirectives {
                         + "; for other requests, use " + AdminFiles.TOKEN + " in the node's state directory");
     }
 
-    static HttpResponse timeout(HttpRequest request, AdminSettings settings) {
+    /** For a request that no topic token allows. */
+static HttpResponse topicsOnly() {
+return Responses.error(StatusCodes.FORBIDDEN, "a topic token allows only GET and POST /v1/topics/TOPIC/messages, POST /v1/topics/TOPIC/batch and POST /v1/topics/TOPIC/ack");
+}
+
+static HttpResponse timeout(HttpRequest request, AdminSettings settings) {
         LOG.warn(
                 "{} {} timed out after {}",
                 request.method().value(),
@@ -108,7 +113,8 @@ final class ErrorResponses extends AllDirectives {
                 .match(
                         BadRequestException.class,
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
-                .match(OverlayException.class, e -> complete(conflict(e)))
+                .match(RefusedException.class, e -> complete(e.response()))
+.match(OverlayException.class, e -> complete(conflict(e)))
                 .match(EntityStreamSizeException.class, e -> complete(tooLong()))
                 .match(
                         TimeoutException.class,

@@ -29,13 +29,15 @@ final class HttpSettings {
                         "enable-http2",
                         "off",
                         "max-connections",
-                        CONNECTIONS_MAX + PendingConnections.LIMIT,
+                        // A subscriber may have a second connection for its acknowledgements.
+CONNECTIONS_MAX + PendingConnections.LIMIT + 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX,
                         "bind-timeout",
                         millis(BIND_TIMEOUT),
                         "request-timeout",
                         millis(settings.requestTimeout()),
                         "idle-timeout",
-                        millis(idleTimeout(settings)),
+                        // The PortGate closes idle connections. Pekko would count a pause of this process as idle time.
+"infinite",
                         "websocket.periodic-keep-alive-max-idle",
                         millis(keepAlive(settings)),
                         "parsing.max-content-length",

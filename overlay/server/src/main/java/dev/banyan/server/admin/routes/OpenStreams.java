@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import org.apache.pekko.http.javadsl.model.headers.Connection;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
@@ -43,6 +44,7 @@ final class OpenStreams extends AllDirectives {
     private final Materializer materializer;
     private final Duration messageTimeout;
     private final int limit;
+private final String refusal;
     private final AtomicInteger open = new AtomicInteger();
 
     /** When a stream was last requested or ended. */
@@ -52,10 +54,16 @@ final class OpenStreams extends AllDirectives {
     private final Map<Object, CompletableFuture<Done>> openWebSockets = new ConcurrentHashMap<>();
 
     OpenStreams(ActorSystem<?> system, AdminSettings settings) {
+this(system, settings, settings.streamLimit(), "streams (subscriptions, publishers, uploads and downloads) is reached; close one, or raise banyan.admin.stream-limit");
+}
+
+/** Creates a separate limit, whose error message ends with {@code refusal}. */
+OpenStreams(ActorSystem<?> system, AdminSettings settings, int limit, String refusal) {
         this.system = system;
         this.materializer = Materializer.matFromSystem(system);
         this.messageTimeout = settings.requestTimeout();
-        this.limit = settings.streamLimit();
+        this.limit = limit;
+this.refusal = refusal;
     }
 
     /** Returns the stream, or status 503 if the limit is reached. */
@@ -65,12 +73,10 @@ final class OpenStreams extends AllDirectives {
                 ? stream.get()
                 : complete(Responses.error(
                         StatusCodes.SERVICE_UNAVAILABLE,
-                        "the limit of " + limit
-                                + " concurrent streams (subscriptions, publishers, uploads and downloads) is"
-                                + " reached; close one, or raise banyan.admin.stream-limit"));
-    }
+                        "the limit of " + limit + " concurrent " + refusal).addHeader(Connection.create("close")));
+}
 
-    /** For {@code watchTermination}: counts the stream while it runs. */
+/** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
         open.incrementAndGet();
         end.whenComplete((done, failure) -> {

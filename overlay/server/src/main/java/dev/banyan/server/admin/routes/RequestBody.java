@@ -199,7 +199,7 @@ final class RequestBody {
         }
     }
 
-    private static Map<String, String> headers(JsonNode object, String form) {
+    static Map<String, String> headers(JsonNode object, String form) {
         Map<String, String> headers = new HashMap<>();
         object.fields().forEachRemaining(header -> {
             if (!header.getValue().isTextual()) {

@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.client;
 
+import java.util.Map;
+import java.util.stream.Collectors;
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.client.MessageSocket.Messages;
@@ -20,21 +22,12 @@ public final class TopicClient {
     /**
      * Publishes all messages, and returns their number.
      *
-     * @param ack {@code sent} or {@code all}
-     * @param to names and labels of the members to deliver to; empty for all
-     * @param where a label selector that these members must also match
-     * @param onAcknowledged with {@code all}, called for each message in order, on another thread
-     */
-    public long publish(
-            String topic,
-            Messages messages,
-            String ack,
-            List<String> to,
-            Optional<String> where,
-            Consumer<PublishReport.OfMessage> onAcknowledged) {
-        String target = path(topic) + "/publish?ack=" + ack + UrlText.recipients(to)
-                + where.map(selector -> "&where=" + UrlText.encoded(selector)).orElse("");
-        return MessageSocket.send(
+     * @param parameters those of the request; a node of an earlier release rejects any that it does not know
+* @param onAcknowledged unless {@code ack} is {@code sent}, called for each message in order, on another thread
+*/
+public long publish(String topic, Messages messages, Map<String, String> parameters, Consumer<PublishReport.OfMessage> onAcknowledged) {
+String target = target(topic, "publish", parameters);
+return MessageSocket.send(
                 connection, target, messages, json -> publishResult(json, onAcknowledged), "publishing failed");
     }
 
@@ -50,17 +43,17 @@ public final class TopicClient {
         return report.published();
     }
 
-    /**
-     * Subscribes to a topic.
-     *
-     * @param from {@code latest}, {@code earliest} or a message number
-     * @param slowPolicy {@code demote}, {@code block} or {@code disconnect}
-     */
-    public LineStream subscribe(String topic, String from, String slowPolicy) {
-        return connection.lines(path(topic) + "/messages?from=" + from + "&slow=" + slowPolicy, "the subscription");
-    }
+    /** Subscribes to a topic, with these parameters of the request. */
+public LineStream subscribe(String topic, Map<String, String> parameters) {
+return connection.lines(target(topic, "messages", parameters), "the subscription");
+}
 
-    private static String path(String topic) {
-        return "/v1/topics/" + UrlText.segment(topic);
-    }
+/** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value. */
+public void acknowledge(String topic, String durableName, String ack) {
+connection.post(target(topic, "ack", Map.of("durable", durableName)), Map.of("ack", ack));
+}
+
+private static String target(String topic, String action, Map<String, String> parameters) {
+return "/v1/topics/" + UrlText.segment(topic) + "/" + action + parameters.entrySet().stream().map(parameter -> parameter.getKey() + "=" + UrlText.encoded(parameter.getValue())).sorted().collect(Collectors.joining("&", "?", ""));
+}
 }

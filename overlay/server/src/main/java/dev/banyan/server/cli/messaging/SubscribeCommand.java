@@ -1,5 +1,11 @@
 package dev.banyan.server.cli.messaging;
 
+import org.jspecify.annotations.Nullable;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import dev.banyan.server.admin.StartPositions;
+import dev.banyan.server.cli.client.TopicClient;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
@@ -31,10 +37,14 @@ import picocli.CommandLine.Spec;
         footer = {
             "banyan subscribe alerts",
             "banyan subscribe logs --from earliest --slow block",
-            "banyan subscribe config --count 1 --json"
+            "banyan subscribe config --count 1 --json",
+"banyan subscribe 'orders.>' --pattern --durable billing"
         })
 public final class SubscribeCommand implements Runnable {
     private static final long ENDLESS = Long.MAX_VALUE;
+
+/** A busy durable subscription acknowledges after this many lines. */
+private static final int ACK_EVERY = 512;
 
     private final Console console;
 
@@ -48,15 +58,21 @@ public final class SubscribeCommand implements Runnable {
         disconnect
     }
 
-    @Parameters(paramLabel = "TOPIC", description = "The topic.")
+    @Parameters(paramLabel = "TOPIC", description = "The topic, or with --pattern a pattern of topics.")
     private String topic = "";
+
+@Option(names = "--pattern", description = "Subscribe to all topics that match TOPIC: '*' matches one token between dots, and a final '>' one or more. --json shows the topic of each message.")
+private boolean pattern;
+
+@Option(names = "--durable", paramLabel = "NAME", description = "Continue where the last subscription of this name stopped on this node; --from applies only to the first. A message counts as processed once it is written to stdout, and may be repeated after a failure.")
+private @Nullable String durable;
 
     @Option(
             names = "--from",
             paramLabel = "START",
             defaultValue = "latest",
             description = "Where to start. 'latest': new messages only; 'earliest': all retained messages; a"
-                    + " number N: message N of each publisher (default: ${DEFAULT-VALUE}).")
+                    + " number N: message N of each publisher; 'last': the newest stored message of each topic; an age such as 10m, or a time such as 2024-01-31T12:00:00Z (default: ${DEFAULT-VALUE}).")
     private String from = "latest";
 
     @Option(
@@ -80,6 +96,11 @@ public final class SubscribeCommand implements Runnable {
     /** The number of messages still to print. */
     private long left;
 
+/** The {@code ack} value of the last line that was written out, until the node has it. */
+private @Nullable String written;
+
+private long lines;
+
     @Mixin
     private final NodeOptions node = new NodeOptions();
 
@@ -94,22 +115,17 @@ public final class SubscribeCommand implements Runnable {
     @Override
     public void run() {
         String start = from.toLowerCase(Locale.ROOT);
-        if (!start.matches("latest|earliest|[1-9][0-9]{0,17}")) {
-            throw new ParameterException(
-                    spec.commandLine(), "--from must be latest, earliest or a positive number, was '" + from + "'");
-        }
-        if (count < 1) {
+        if (StartPositions.parse(start, Instant.now()).isEmpty()) {
+throw new ParameterException(spec.commandLine(), "--from must be " + StartPositions.FORMS + ", was '" + from + "'");
+}
+if (count < 1) {
             throw new ParameterException(spec.commandLine(), "--count must be 1 or more, was " + count);
         }
         left = count;
-        boolean ended = node.client()
-                .topics()
-                .subscribe(topic, start, slow.name())
-                .forEach(line -> {
-                    left -= show(line);
-                    return left > 0 && !console.outFailed();
-                });
-        if (!ended) {
+        Map<String, String> parameters = parameters(start);
+TopicClient client = node.client().topics();
+boolean ended = client.subscribe(topic, parameters).forEach(line -> handle(client, line), () -> tryAcknowledge(client));
+if (!ended) {
             return;
         }
         String why = "the subscription ended because the node is leaving its group";
@@ -120,9 +136,55 @@ public final class SubscribeCommand implements Runnable {
         console.note("banyan: " + why);
     }
 
-    /** Prints one event, and returns the number of messages in it. */
-    private int show(String line) throws IOException {
-        TopicLine event = Json.read(line, TopicLine.class);
+    private Map<String, String> parameters(String start) {
+Map<String, String> parameters = new HashMap<>(Map.of("from", start, "slow", slow.name()));
+if (pattern) {
+parameters.put("pattern", "true");
+} else if (topic.matches("(.*\\.)?[*>](\\..*)?")) {
+console.note("banyan: '" + topic + "' is taken as the name of one topic; add --pattern for wildcards");
+}
+if (durable != null) {
+parameters.put("durable", durable);
+}
+return parameters;
+}
+
+/** Returns whether to continue. */
+private boolean handle(TopicClient client, String line) throws IOException {
+TopicLine event = Json.read(line, TopicLine.class);
+left -= show(event, line);
+boolean failed = console.outFailed();
+if (!failed && event.ack() != null) {
+written = event.ack();
+}
+if (failed || left == 0) {
+acknowledge(client);
+return false;
+}
+if (++lines % ACK_EVERY == 0) {
+tryAcknowledge(client);
+}
+return true;
+}
+
+private void acknowledge(TopicClient client) {
+if (durable != null && written != null) {
+client.acknowledge(topic, durable, written);
+written = null;
+}
+}
+
+/** The next line or keep-alive causes another attempt. If the subscription has ended, its stream says why. */
+private void tryAcknowledge(TopicClient client) {
+try {
+acknowledge(client);
+} catch (CommandFailedException e) {
+console.note("banyan: warning: the position was not saved: " + e.getMessage());
+}
+}
+
+/** Prints one event, and returns the number of messages in it. */
+private int show(TopicLine event, String line) {
         if (TopicLine.ERROR.equals(event.type())) {
             throw new CommandFailedException("the subscription to " + topic + " ended: " + event.error());
         }
@@ -135,7 +197,11 @@ public final class SubscribeCommand implements Runnable {
             console.print(event.value() != null ? event.value() : Objects.requireNonNullElse(event.base64(), ""));
         } else if (TopicLine.READY.equals(event.type())) {
             console.note("banyan: subscribed to " + topic);
-        } else if (TopicLine.GAP.equals(event.type())) {
+        } else if (TopicLine.REPLAYED.equals(event.type())) {
+console.note("banyan: end of the stored messages");
+} else if (TopicLine.INTERRUPTED.equals(event.cause())) {
+console.note("banyan: the subscription was interrupted; messages may be missing");
+} else if (TopicLine.GAP.equals(event.type())) {
             console.note("banyan: messages " + event.from() + " to " + event.to() + " of " + event.publisher()
                     + " are missing (" + event.cause() + ")");
         } else if (TopicLine.ENDED.equals(event.type())) {

@@ -1,5 +1,7 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.server.admin.TopicToken;
+import dev.banyan.overlay.live.core.TopicFilter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Repository;
@@ -23,9 +25,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The table of requests in the admin API reference agrees with the routes and with {@link AdminPaths}. */
 class AdminApiPageTest {
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(GET|POST) (/[^`]*)` \\| (none|read|admin) \\|");
+    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(GET|POST) (/[^`]*)` \\| (none|read|topic|admin) \\|");
     private static final String READ_TOKEN = "0123456789abcdef";
-    private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final String TOPIC_TOKEN = "fedcba9876543210";
+private static final List<TopicFilter> ALL = List.of(new TopicFilter(">"));
+private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     private static AdminNode node;
 
@@ -40,7 +44,7 @@ class AdminApiPageTest {
                 AdminNode.REQUEST_LIMIT,
                 AdminNode.TIMEOUT,
                 AdminNode.STREAM_LIMIT,
-                Optional.of(AdminToken.of(READ_TOKEN))));
+                Optional.of(AdminToken.of(READ_TOKEN)), 10, List.of(new TopicToken("shop", AdminToken.of(TOPIC_TOKEN), ALL, ALL))));
     }
 
     @AfterAll
@@ -60,14 +64,15 @@ class AdminApiPageTest {
     void aDocumentedRequestHasARouteAndNeedsTheDocumentedToken(Row row) throws Exception {
         assertThat(status(row, node.token.digits())).isNotIn(401, 403, 404, 405);
         assertThat(status(row, "wrong") == 401).isEqualTo(!row.access().equals("none"));
-        assertThat(status(row, READ_TOKEN) == 403).isEqualTo(row.access().equals("admin"));
+        assertThat(status(row, READ_TOKEN) == 403).isEqualTo(row.access().matches("admin|topic"));
+assertThat(status(row, TOPIC_TOKEN) != 403).isEqualTo(row.access().equals("topic") || row.path().equals("/health"));
     }
 
     @Test
     void errorMessagesListTheDocumentedRequests() throws IOException {
         assertThat(paths("GET", "none")).containsExactlyInAnyOrderElementsOf(AdminPaths.PUBLIC);
         assertThat(paths("GET", "read")).containsExactlyInAnyOrderElementsOf(AdminPaths.READ_ONLY);
-        assertThat(paths("GET", "admin")).containsExactlyInAnyOrderElementsOf(AdminPaths.STREAMS);
+        assertThat(paths("GET", "admin|topic")).containsExactlyInAnyOrderElementsOf(AdminPaths.STREAMS);
         assertThat(paths("POST", ".*")).containsExactlyInAnyOrderElementsOf(AdminPaths.COMMANDS);
     }
 

@@ -75,7 +75,7 @@ final class AdminNode implements AutoCloseable {
                           logging-filter = "org.apache.pekko.event.slf4j.Slf4jLoggingFilter"
                           coordinated-shutdown.run-by-jvm-shutdown-hook = off
                         }
-                        """).withFallback(ConfigFactory.load());
+                        """).withFallback(ConfigFactory.parseResources("banyan-pekko.conf").withOnlyPath("pekko.io.tcp")).withFallback(ConfigFactory.load());
     }
 
     HttpRequest.Builder request(String path) {

@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.PublisherId;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -234,7 +235,7 @@ class AdminTopicsTest {
         "/v1/topics/news/messages?slow=no, 400, [demote; block; disconnect]",
         "/v1/topics/news/messages?to=3, 400, unknown parameter 'to'",
         "/v1/topics/%20/publish, 409, ' ' is no name of a topic",
-        "/v1/topics/news/publish?ack=some, 400, [sent; all]",
+        "/v1/topics/news/publish?ack=some, 400, [sent; all; stored]",
         "/v1/topics/news/publish?acks=all, 400, unknown parameter 'acks'",
         "/v1/topics/news/publish, 400, WebSocket"
     })
@@ -256,4 +257,27 @@ class AdminTopicsTest {
                 .startsWith("HTTP/1.1 403 ");
         assertThat(node.backend.calls).isEmpty();
     }
+
+@Test
+void anInterruptionIsAGapAndTheEndOfAReplayIsNoPublisher() throws Exception {
+node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
+node.backend.deliveries = Source.from(List.of(new Delivery.Gap<>(PublisherId.NONE, 1, 0, Delivery.Gap.Reason.RELEASED), new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED)));
+
+assertThat(node.get("/v1/topics/news/messages").body().lines()).containsSubsequence("{\"type\":\"gap\",\"publisher\":\"\",\"from\":1,\"to\":0,\"cause\":\"INTERRUPTED\"}", "{\"type\":\"replayed\"}");
+}
+
+@Test
+void aClientThatStopsReadingIsDisconnected() throws Exception {
+try (AdminNode impatient = new AdminNode(new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
+CompletableFuture<Done> ended = new CompletableFuture<>();
+impatient.backend.deliveries = Source.repeat(message(1, new byte[10_000], Headers.NONE)).watchTermination((unused, end) -> {
+end.whenComplete((done, failure) -> ended.complete(done));
+return unused;
+});
+
+Stream<String> unread = impatient.open("/v1/topics/news/messages").body();
+assertThat(ended).succeedsWithin(SOON);
+unread.close();
+}
+}
 }

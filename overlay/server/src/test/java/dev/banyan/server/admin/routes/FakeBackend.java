@@ -1,5 +1,10 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.DirectoryOptions;
@@ -342,9 +347,9 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, SubscribeOptions options) {
+    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
         requireTopic(topic);
-        calls.add("subscribe " + topic + " " + options);
+        calls.add("subscribe " + topic + " " + options.basic());
         return deliveries.mapMaterializedValue(unused -> new Subscription() {
             @Override
             public CompletionStage<Done> ready() {
@@ -357,7 +362,27 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options) {
+    public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
+return subscribe(pattern, options).map(delivery -> new TopicDelivery<>(pattern, delivery));
+}
+
+@Override
+public Duration topicRetention() {
+return Duration.ofMinutes(5);
+}
+
+@Override
+public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
+throw new OverlayException("the group was left");
+}
+
+@Override
+public TopicSettings topicSettings() {
+throw new OverlayException("the group was left");
+}
+
+@Override
+public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
         requireTopic(topic);
         calls.add("publish " + topic + " " + options.ack());
         AtomicLong number = new AtomicLong();

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class HttpSettingsTest {
     @Test
     void holdWhateverTheApplicationSaysOfItsOwnServers() {
-        ServerSettings settings = HttpSettings.of(
-                new AdminSettings("127.0.0.1", 0, 4096, Duration.ofMinutes(5), 32),
+        AdminSettings admin = new AdminSettings("127.0.0.1", 0, 4096, Duration.ofMinutes(5), 32);
+ServerSettings settings = HttpSettings.of(admin,
                 ConfigFactory.parseString("""
                                 pekko.http {
                                   server { max-connections = 5000, request-timeout = infinite, idle-timeout = 1s }
@@ -20,9 +20,10 @@ class HttpSettingsTest {
                                   server.parsing.max-content-length = infinite
                                 }
                                 """).withFallback(ConfigFactory.load()));
-        assertThat(settings.getMaxConnections()).isEqualTo(192);
+        assertThat(settings.getMaxConnections()).isEqualTo(2448);
         assertThat(settings.getTimeouts().requestTimeout().toSeconds()).isEqualTo(300);
-        assertThat(settings.getTimeouts().idleTimeout().toSeconds())
+        assertThat(settings.getTimeouts().idleTimeout().isFinite()).as("left to the gate").isFalse();
+assertThat(HttpSettings.idleTimeout(admin).toSeconds())
                 .as("longer than a request takes")
                 .isEqualTo(302);
         assertThat(settings.getParserSettings().getMaxContentLength()).isEqualTo(4096);

@@ -1,0 +1,135 @@
+package dev.banyan.server.admin.routes;
+
+import java.time.Duration;
+import org.apache.pekko.actor.typed.ActorSystem;
+import java.util.Optional;
+import dev.banyan.overlay.ListenOptions;
+import java.util.concurrent.CompletableFuture;
+import java.time.Instant;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.overlay.live.core.TopicFilter;
+import java.util.Set;
+import java.util.List;
+import java.util.Map;
+import org.apache.pekko.stream.javadsl.Source;
+import dev.banyan.overlay.SlowPolicy;
+import org.apache.pekko.japi.Pair;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.Route;
+import dev.banyan.overlay.Subscription;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import dev.banyan.server.admin.StartPositions;
+import dev.banyan.server.admin.json.TopicLine;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import dev.banyan.server.admin.AdminBackend;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.Done;
+import java.util.Locale;
+import dev.banyan.overlay.OverlayException;
+/** The routes that subscribe. A subscription is a streamed response with back-pressure: lines of JSON, or Server-Sent Events. */
+final class SubscribeRoutes extends AllDirectives {
+static final String DURABLE = "durable";
+static final List<String> PARAMETERS = List.of("from", "slow", "pattern", DURABLE);
+
+private static final String ACK_FORM = "; send {\"ack\": \"...\"} with the value of the last line that was processed";
+
+private final ActorSystem<?> system;
+private final AdminBackend backend;
+private final OpenStreams adminStreams;
+private final OpenStreams subscribers;
+private final Duration keepAlive;
+private final long run;
+
+/** By durable name; one for each open stream at most. */
+private final Map<String, DurableSession> sessions = new ConcurrentHashMap<>();
+
+SubscribeRoutes(ActorSystem<?> system, AdminSettings settings, AdminBackend backend, OpenStreams streams, TopicGateway gateway) {
+this.system = system;
+this.backend = backend;
+this.adminStreams = streams;
+this.subscribers = new OpenStreams(system, settings, settings.subscriberLimit(), "subscribers is reached; close one, or raise banyan.admin.subscriber-limit");
+this.keepAlive = HttpSettings.keepAlive(settings);
+this.run = gateway.run;
+}
+
+/** See {@link OpenStreams#drained}. */
+CompletableFuture<Done> drained(Duration timeout) {
+return subscribers.drained(timeout);
+}
+
+/** Subscribes and streams the deliveries. */
+Route messages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
+ListenOptions requested = options(access, query);
+Optional<EventStream> sse = EventStream.isRequested(request) ? Optional.of(new EventStream(request, requested, run, backend.topicRetention())) : Optional.empty();
+if (sse.isEmpty() && request.getHeader("Last-Event-ID").isPresent()) {
+throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
+}
+Source<SubscriptionEvent, Subscription> source = source(access, topic, query, sse.map(EventStream::options).orElse(requested));
+OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
+return onSuccess(vacate(requested, topic), vacant -> limit.ifBelowLimit(() -> {
+Source<SubscriptionEvent, NotUsed> events = start(requested.durableName().map(name -> durable(name, topic, source)).orElse(source).via(access.untilRevoked()), limit);
+return complete(sse.map(stream -> stream.response(events, keepAlive)).orElseGet(() -> Responses.lines(events.map(SubscriptionEvent::line), keepAlive)));
+}));
+}
+
+/** Advances the position of a durable subscription. */
+Route acknowledge(TopicAccess access, String topic, QueryParameters query, byte[] body) {
+String name = query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
+String ack = RequestBody.text(RequestBody.object(body, Set.of("ack"), ACK_FORM), "ack", ACK_FORM);
+DurableSession session = sessions.get(access.namespace() + name);
+if (session == null || !session.topic().equals(topic) || !session.acknowledge(ack)) {
+throw new OverlayException("no open subscription " + BadRequestException.quoted(name) + " to this topic has sent " + BadRequestException.quoted(ack) + "; unacknowledged messages will be delivered again");
+}
+return complete(Responses.json(StatusCodes.OK, Map.of()));
+}
+
+private static ListenOptions options(TopicAccess access, QueryParameters query) {
+ListenOptions options = query.parsed("from", StartPositions.FORMS, text -> StartPositions.parse(text, Instant.now())).orElseGet(ListenOptions::latest)
+.withSlowPolicy(SlowPolicy.valueOf(query.choice("slow", "demote", "block", "disconnect").toUpperCase(Locale.ROOT)));
+try {
+// The name must be valid without its prefix too.
+return query.text(DURABLE).map(name -> options.withDurableName(name).withDurableName(access.namespace() + name)).orElse(options);
+} catch (IllegalArgumentException e) {
+throw new BadRequestException(String.valueOf(e.getMessage()));
+}
+}
+
+private Source<SubscriptionEvent, Subscription> source(TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
+if (query.choice("pattern", "false", "true").equals("false")) {
+access.checkSubscribe(topic);
+return backend.subscribe(topic, options).map(delivery -> SubscriptionEvent.of(delivery, null));
+}
+try {
+access.checkSubscribe(new TopicFilter(topic));
+} catch (IllegalArgumentException e) {
+throw new BadRequestException("invalid topic pattern " + BadRequestException.quoted(topic) + ": " + e.getMessage());
+}
+return backend.subscribeMatching(topic, options).map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
+}
+
+/** Ends the previous connection of a durable subscription. */
+private CompletionStage<Done> vacate(ListenOptions options, String topic) {
+return options.durableName().map(sessions::get).filter(session -> session.topic().equals(topic)).map(DurableSession::replace).orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()));
+}
+
+private Source<SubscriptionEvent, Subscription> durable(String name, String topic, Source<SubscriptionEvent, Subscription> source) {
+DurableSession session = new DurableSession(topic);
+DurableSession owner = sessions.merge(name, session, (old, next) -> old.ended().toCompletableFuture().isDone() ? next : old);
+if (!session.equals(owner)) {
+throw new OverlayException("the durable name " + name + " is in use by a subscription to " + owner.topic());
+}
+session.ended().thenRun(() -> sessions.remove(name, session));
+return session.attach(source);
+}
+
+private Source<SubscriptionEvent, NotUsed> start(Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
+// An error would overtake messages where one stream becomes two and where two become one; a line does not.
+Pair<Subscription, Source<SubscriptionEvent, NotUsed>> running = source.watchTermination(limit::counted)
+.recover(OpenStreams.failed(error -> SubscriptionEvent.of(TopicLine.error(error))))
+.preMaterialize(system);
+CompletionStage<List<SubscriptionEvent>> ready = running.first().ready().handle((done, failure) -> failure == null ? List.of(SubscriptionEvent.of(TopicLine.ready())) : List.of());
+return running.second().merge(Source.completionStage(ready).mapConcat(event -> event));
+}
+}

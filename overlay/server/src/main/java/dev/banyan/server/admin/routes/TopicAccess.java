@@ -1,0 +1,62 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.server.admin.TopicToken;
+import org.jspecify.annotations.Nullable;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import java.util.List;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.live.core.TopicFilter;
+/** What the sender of a request may do with topics. A failed check throws a {@link RefusedException}. */
+final class TopicAccess {
+static final TopicAccess ADMIN = new TopicAccess(null);
+
+private final @Nullable TopicToken token;
+private final SharedKillSwitch revocation = KillSwitches.shared("topic-token");
+
+TopicAccess(@Nullable TopicToken token) {
+this.token = token;
+}
+
+boolean isAdmin() {
+return token == null;
+}
+
+/** The prefix of this sender's durable names and idempotency keys. No token's prefix begins with another's. */
+String namespace() {
+return token == null ? "" : "token." + token.name() + ".";
+}
+
+void checkPublish(String topic) {
+if (token != null && !token.mayPublish(topic)) {
+throw forbidden("publish", topic, token.publish());
+}
+}
+
+void checkSubscribe(String topic) {
+if (token != null && !token.maySubscribe(topic)) {
+throw forbidden("subscribe", topic, token.subscribe());
+}
+}
+
+void checkSubscribe(TopicFilter pattern) {
+if (token != null && !token.maySubscribe(pattern)) {
+throw forbidden("subscribe", pattern.text(), token.subscribe());
+}
+}
+
+/** Fails a stream when the token is revoked. */
+<T> Flow<T, T, SharedKillSwitch> untilRevoked() {
+return Flow.fromGraph(revocation.<T>flow());
+}
+
+void revoke() {
+revocation.abort(new OverlayException("the token was revoked or changed"));
+}
+
+private static RefusedException forbidden(String verb, String topic, List<TopicFilter> allowed) {
+return new RefusedException(StatusCodes.FORBIDDEN, "this token may not " + verb + " to " + BadRequestException.quoted(topic) + "; its '" + verb + "' patterns in banyan.admin.topic-tokens-file are " + allowed.stream().map(TopicFilter::text).toList());
+}
+}
