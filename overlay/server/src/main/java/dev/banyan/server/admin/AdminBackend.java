@@ -6,6 +6,7 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
@@ -174,6 +175,12 @@ TopicSettings topicSettings();
 
     /** Returns the known topics, sorted by name. */
     CompletionStage<List<TopicReport>> topics();
+
+/** Returns the stores and the durable subscribers of the group. */
+CompletionStage<DurableReport> durableTopics();
+
+/** Deletes a durable name of this node, and returns whether it existed. */
+CompletionStage<Boolean> deleteDurableName(String name);
 
     /** Returns the maximum size of a published message. */
     int messageBytesMax();

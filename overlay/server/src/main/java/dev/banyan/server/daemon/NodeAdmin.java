@@ -6,6 +6,7 @@ import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
@@ -456,7 +457,17 @@ return requirement.minMembers() == 0 ? publisher.flow() : Flow.<byte[]>create().
     }
 
     @Override
-    public CompletionStage<List<TopicReport>> topics() {
+    public CompletionStage<DurableReport> durableTopics() {
+return group.durableTopics().report(group.memberNames());
+}
+
+@Override
+public CompletionStage<Boolean> deleteDurableName(String name) {
+return group.deleteDurableName(name);
+}
+
+@Override
+public CompletionStage<List<TopicReport>> topics() {
         return group.topics()
                 .thenApply(topics -> topics.stream()
                         .map(t -> new TopicReport(

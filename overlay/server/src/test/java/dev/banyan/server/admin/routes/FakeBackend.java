@@ -5,6 +5,7 @@ import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.DirectoryOptions;
@@ -396,7 +397,17 @@ public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions opt
     }
 
     @Override
-    public CompletionStage<List<TopicReport>> topics() {
+    public CompletionStage<DurableReport> durableTopics() {
+return CompletableFuture.completedFuture(new DurableReport(List.of(), List.of(), List.of(), List.of()));
+}
+
+@Override
+public CompletionStage<Boolean> deleteDurableName(String name) {
+return CompletableFuture.completedFuture(true);
+}
+
+@Override
+public CompletionStage<List<TopicReport>> topics() {
         return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400)));
     }
 
