@@ -93,6 +93,7 @@ public final class GroupMember implements Group {
     private final MemberSites sites;
     private final TrafficSurvey traffic;
     private final Topics topics;
+private final InterruptionWatch interruptions;
 private final DurableTopics durableTopics;
     private final DeploymentService deployments;
     private final CompletionStage<Group> joined;
@@ -145,7 +146,8 @@ this.addressees = new GroupAddressees(self, labels, this::memberNames, this::con
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
         this.traffic = new TrafficSurvey(
                 state.questions(), history, () -> members.all().size());
-        this.topics = new Topics(
+        this.interruptions = new InterruptionWatch(streams);
+this.topics = new Topics(
                 name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
         this.deployments = new DeploymentService(new DeploymentService.Wiring(
                 new GroupDeployHost(this, labels),
@@ -508,7 +510,12 @@ return durableTopics;
         return topics.topic(topic, codec);
     }
 
-    @Override
+    /** Returns when this node's subscriptions were last interrupted. The first call starts the observation, and returns {@link Instant#EPOCH}. */
+public Instant lastTopicInterruption() {
+return interruptions.last();
+}
+
+@Override
     public <T> TopicPattern<T> topics(String pattern, TopicCodec<T> codec) {
         return topics.matching(pattern, codec);
     }

@@ -1,5 +1,6 @@
 package dev.banyan.server.admin;
 
+import java.time.Instant;
 import java.time.Duration;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.ListenOptions;
@@ -158,6 +159,9 @@ Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, Li
 
 /** Returns how long the messages of a closed publisher are retained. */
 Duration topicRetention();
+
+/** Returns when this node's subscriptions were last interrupted, since the first call; {@link Instant#EPOCH} for never. */
+Instant lastTopicInterruption();
 
 /** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
 Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement);

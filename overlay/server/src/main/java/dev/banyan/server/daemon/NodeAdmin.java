@@ -426,7 +426,12 @@ return group.topics(pattern, TopicCodec.bytes()).subscribe(options);
 
 @Override
 public Duration topicRetention() {
-return Duration.ofMinutes(2);
+return node.settings().group().live().retain();
+}
+
+@Override
+public Instant lastTopicInterruption() {
+return group.lastTopicInterruption();
 }
 
 @Override

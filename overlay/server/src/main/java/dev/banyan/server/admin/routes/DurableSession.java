@@ -23,7 +23,7 @@ static final int UNACKNOWLEDGED_MAX = 4096;
 private static final byte[] NO_VALUE = {};
 
 private final String prefix = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
-private final SharedKillSwitch replacement = KillSwitches.shared("durable-session");
+private final SharedKillSwitch killSwitch = KillSwitches.shared("durable-session");
 private final CompletableFuture<Done> ended = new CompletableFuture<>();
 private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
 private final String topic;
@@ -41,7 +41,7 @@ return topic;
 
 /** Attaches the session to its subscription. */
 Source<SubscriptionEvent, Subscription> attach(Source<SubscriptionEvent, Subscription> events) {
-return events.mapAsync(1, this::number).via(replacement.<SubscriptionEvent>flow()).mapMaterializedValue(this::started);
+return events.mapAsync(1, this::number).via(killSwitch.<SubscriptionEvent>flow()).mapMaterializedValue(this::started);
 }
 
 private synchronized Subscription started(Subscription subscription) {
@@ -80,9 +80,15 @@ CompletionStage<Done> ended() {
 return ended;
 }
 
+/** Ends the session. Completes when its name is free and its position is saved. */
+CompletionStage<Done> end() {
+killSwitch.shutdown();
+return ended;
+}
+
 /** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */
 CompletionStage<Done> replace() {
-replacement.abort(new OverlayException("another client has subscribed with the same durable name"));
+killSwitch.abort(new OverlayException("another client has subscribed with the same durable name"));
 return ended;
 }
 }

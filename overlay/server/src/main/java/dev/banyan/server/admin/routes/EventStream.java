@@ -39,7 +39,7 @@ private final boolean interrupted;
 /** A position cannot say which last values are still to come, so there are no IDs until all have been sent. */
 private boolean sendsLastValues;
 
-EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention) {
+EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention, Instant lastInterruption) {
 Instant now = Instant.now();
 boolean durable = requested.durableName().isPresent();
 Optional<ResumePoint> last = request.getHeader("Last-Event-ID").map(HttpHeader::value).filter(id -> !id.isEmpty() && !durable)
@@ -47,7 +47,7 @@ Optional<ResumePoint> last = request.getHeader("Last-Event-ID").map(HttpHeader::
 this.point = durable ? null : last.orElseGet(() -> ResumePoint.of(requested, run, now));
 this.options = last.map(from -> from.options(retention).withSlowPolicy(requested.basic().slowPolicy())).orElse(requested);
 this.resumed = last.isPresent();
-this.interrupted = last.isPresent() && last.get().resume(run, now, retention);
+this.interrupted = last.isPresent() && last.get().resume(run, now, retention, lastInterruption);
 this.sendsLastValues = options.startsWithLast();
 }
 

@@ -86,8 +86,9 @@ return ListenOptions.after(positions.processed(), positions.isIncomplete() ? lat
  *
  * @return whether messages may have disappeared without a trace, which the subscriber must be told before it gets another ID
  */
-boolean resume(long currentRun, Instant now, Duration retention) {
-boolean interrupted = run != currentRun || later(opened, caughtUp).plus(retention.dividedBy(2)).isBefore(now);
+boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
+Instant informed = later(opened, caughtUp);
+boolean interrupted = run != currentRun || !lastInterruption.isBefore(informed) || informed.plus(retention.dividedBy(2)).isBefore(now);
 if (interrupted) {
 run = currentRun;
 opened = now;

@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
 import java.util.Optional;
@@ -33,7 +34,7 @@ final class SubscribeRoutes extends AllDirectives {
 static final String DURABLE = "durable";
 static final List<String> PARAMETERS = List.of("from", "slow", "pattern", DURABLE);
 
-private static final String ACK_FORM = "; send {\"ack\": \"...\"} with the value of the last line that was processed";
+private static final String ACK_FORM = "; send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true";
 
 private final ActorSystem<?> system;
 private final AdminBackend backend;
@@ -62,7 +63,7 @@ return subscribers.drained(timeout);
 /** Subscribes and streams the deliveries. */
 Route messages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
 ListenOptions requested = options(access, query);
-Optional<EventStream> sse = EventStream.isRequested(request) ? Optional.of(new EventStream(request, requested, run, backend.topicRetention())) : Optional.empty();
+Optional<EventStream> sse = EventStream.isRequested(request) ? Optional.of(new EventStream(request, requested, run, backend.topicRetention(), backend.lastTopicInterruption())) : Optional.empty();
 if (sse.isEmpty() && request.getHeader("Last-Event-ID").isPresent()) {
 throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
 }
@@ -77,12 +78,15 @@ return complete(sse.map(stream -> stream.response(events, keepAlive)).orElseGet(
 /** Advances the position of a durable subscription. */
 Route acknowledge(TopicAccess access, String topic, QueryParameters query, byte[] body) {
 String name = query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
-String ack = RequestBody.text(RequestBody.object(body, Set.of("ack"), ACK_FORM), "ack", ACK_FORM);
+JsonNode fields = RequestBody.object(body, Set.of("ack", "end"), ACK_FORM);
+String ack = RequestBody.text(fields, "ack", ACK_FORM);
+boolean end = RequestBody.flag(fields, "end", ACK_FORM);
 DurableSession session = sessions.get(access.namespace() + name);
 if (session == null || !session.topic().equals(topic) || !session.acknowledge(ack)) {
 throw new OverlayException("no open subscription " + BadRequestException.quoted(name) + " to this topic has sent " + BadRequestException.quoted(ack) + "; unacknowledged messages will be delivered again");
 }
-return complete(Responses.json(StatusCodes.OK, Map.of()));
+Route done = complete(Responses.json(StatusCodes.OK, Map.of()));
+return end ? onSuccess(session.end(), ended -> done) : done;
 }
 
 private static ListenOptions options(TopicAccess access, QueryParameters query) {

@@ -48,9 +48,9 @@ public LineStream subscribe(String topic, Map<String, String> parameters) {
 return connection.lines(target(topic, "messages", parameters), "the subscription");
 }
 
-/** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value. */
-public void acknowledge(String topic, String durableName, String ack) {
-connection.post(target(topic, "ack", Map.of("durable", durableName)), Map.of("ack", ack));
+/** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
+public void acknowledge(String topic, String durableName, String ack, boolean end) {
+connection.post(target(topic, "ack", Map.of("durable", durableName)), Map.of("ack", ack, "end", end));
 }
 
 private static String target(String topic, String action, Map<String, String> parameters) {

@@ -158,7 +158,7 @@ if (!failed && event.ack() != null) {
 written = event.ack();
 }
 if (failed || left == 0) {
-acknowledge(client);
+acknowledge(client, true);
 return false;
 }
 if (++lines % ACK_EVERY == 0) {
@@ -167,9 +167,9 @@ tryAcknowledge(client);
 return true;
 }
 
-private void acknowledge(TopicClient client) {
+private void acknowledge(TopicClient client, boolean end) {
 if (durable != null && written != null) {
-client.acknowledge(topic, durable, written);
+client.acknowledge(topic, durable, written, end);
 written = null;
 }
 }
@@ -177,7 +177,7 @@ written = null;
 /** The next line or keep-alive causes another attempt. If the subscription has ended, its stream says why. */
 private void tryAcknowledge(TopicClient client) {
 try {
-acknowledge(client);
+acknowledge(client, false);
 } catch (CommandFailedException e) {
 console.note("banyan: warning: the position was not saved: " + e.getMessage());
 }

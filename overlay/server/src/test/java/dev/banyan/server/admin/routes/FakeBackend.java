@@ -373,6 +373,11 @@ return Duration.ofMinutes(5);
 }
 
 @Override
+public Instant lastTopicInterruption() {
+return Instant.EPOCH;
+}
+
+@Override
 public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
 throw new OverlayException("the group was left");
 }

@@ -1,5 +1,10 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.server.cli.messaging.SubscribeCommand;
+import dev.banyan.server.cli.TestConsole;
+import dev.banyan.server.cli.Console;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import static org.assertj.core.api.Assertions.assertThat;
 import java.net.URI;
 import org.junit.jupiter.api.Test;
@@ -45,7 +50,7 @@ private static TopicNode node;
 @BeforeAll
 static void start() throws IOException {
 Files.writeString(directory.resolve("topic-tokens.conf"), TOKENS);
-node = new TopicNode(directory, "a", "");
+node = new TopicNode(directory, "a", "topic.durable = [\"d.>\"]");
 }
 
 @AfterAll
@@ -101,9 +106,10 @@ void anInvalidRequestPublishesNothing() {
 for (String entry : List.of("{}", "7", "{\"value\":1}", "{\"base64\":\"!\"}", "{\"value\":\"\",\"header\":{}}", "{\"value\":\"\",\"headers\":{\"\\u0000to\":\"b\"}}")) {
 post(400, request("t.invalid/batch"), "{\"messages\":[{\"value\":\"valid\"}," + entry + "]}");
 }
-for (String query : List.of("copies=2", "minMembers=0", "timeout=0s", "minMembers=1&to=a", "to=")) {
+for (String query : List.of("copies=2", "minMembers=0", "timeout=0s", "minMembers=1&to=a")) {
 post(400, request("t.invalid/messages?" + query), "m");
 }
+post(409, request("t.invalid/messages?to=nobody"), "m");
 post(413, request("t.invalid/messages"), "x".repeat(4 << 20));
 
 assertThat(post(200, request("t.invalid/messages"), "").path("number").asInt()).isEqualTo(1);
@@ -180,6 +186,71 @@ post(200, request("t.time/messages"), "new");
 
 assertThat(node.run(ExitCode.OK, "subscribe t.time --count 1 --from " + between).out()).isEqualTo("new\n");
 assertThat(node.run(ExitCode.OK, "subscribe t.time --count 2 --from 1h").out()).isEqualTo("old\nnew\n");
+}
+
+@Test
+void aDurableSubscriberGetsAgainWhatItHasNotAcknowledgedAndOtherTokensCannotInterfere() throws Exception {
+String path = "d.http/messages?durable=billing&from=earliest";
+assertThat(post(200, request("d.http/batch?ack=stored"), "{\"messages\":[{\"value\":\"1\"},{\"value\":\"2\"}]}").toString()).contains("STORED", "\"copies\":1");
+try (EventReader first = new EventReader(CLIENT, request(path)); EventReader foreign = new EventReader(CLIENT, request(node, OTHER, path))) {
+String one = "{\"ack\":" + first.next("message").path("ack") + "}";
+String two = "{\"ack\":" + first.next("message").path("ack") + "}";
+assertThat(foreign.nextValue()).isEqualTo("1");
+post(409, request(node, OTHER, "d.http/ack?durable=billing"), two);
+post(409, request(node, OTHER, "d.http/ack?durable=token.shop.billing"), two);
+post(200, request("d.http/ack?durable=billing"), one);
+
+try (EventReader second = new EventReader(CLIENT, request(path))) {
+assertThat(first.next("error").toString()).contains("same durable name");
+assertThat(second.nextValue()).isEqualTo("2");
+second.next("replayed");
+post(409, request("d.http/ack?durable=billing"), two);
+}
+}
+}
+
+@Test
+void theCommandContinuesAfterTheLastMessageThatItWroteOut() {
+post(200, request("d.command/batch?ack=stored"), IntStream.rangeClosed(1, 5002).mapToObj(i -> "{\"value\":\"" + i + "\"}").collect(Collectors.joining(",", "{\"messages\":[", "]}")));
+assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --from earliest --count 5000").out()).hasLineCount(5000).endsWith("\n5000\n");
+
+OutputStream full = new OutputStream() {
+@Override
+public void write(int value) throws IOException {
+throw new IOException("no space left on device");
+}
+};
+Console failing = new Console(full, OutputStream.nullOutputStream(), new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
+new TestConsole().run(new SubscribeCommand(failing), "d.command", "--durable", "c", "--node", node.config.toString());
+assertThat(failing.outFailed()).isTrue();
+
+assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --count 2").out()).isEqualTo("5001\n5002\n");
+}
+
+@Test
+void theLastStoredMessageComesFirstAndResumingContinuesAfterIt() throws Exception {
+assertThat(node.run(ExitCode.OK, "publish d.last old --ack stored").out()).isEqualTo("1: stored on 1 node\n");
+node.run(ExitCode.OK, "publish d.last new --ack stored --copies 1");
+String id;
+try (EventReader reader = new EventReader(CLIENT, request("d.last/messages?from=last"))) {
+assertThat(reader.nextValue()).isEqualTo("new");
+reader.next("replayed");
+id = reader.lastId;
+}
+node.run(ExitCode.OK, "publish d.last missed --ack stored");
+
+try (EventReader reader = new EventReader(CLIENT, request("d.last/messages?from=last").header("Last-Event-ID", id))) {
+assertThat(reader.nextValue()).isEqualTo("missed");
+reader.next("replayed");
+}
+}
+
+@Test
+void tooFewCopiesAreAFailureThatAKeyRepeats() {
+HttpRequest.Builder request = request("d.copies/messages?ack=stored&copies=2&timeout=200ms").header("Idempotency-Key", "copies");
+
+assertThat(post(504, request, "m")).isEqualTo(post(504, request, "m"));
+node.run(ExitCode.FAILED, "publish d.copies m --ack stored --copies 2 --timeout 200ms");
 }
 
 @Test

@@ -78,18 +78,24 @@ assertThat(parsed().options(RETENTION).startTime().orElseThrow()).isBetween(reta
 
 @Test
 void anOldPositionOrAnotherRunIsAnInterruption() {
-assertThat(parsed().resume(RUN, START.plusSeconds(80), RETENTION)).isFalse();
-assertThat(parsed().resume(RUN, START.plusSeconds(100), RETENTION)).isTrue();
-assertThat(parsed().resume(RUN + 1, START, RETENTION)).isTrue();
+assertThat(parsed().resume(RUN, START.plusSeconds(80), RETENTION, Instant.EPOCH)).isFalse();
+assertThat(parsed().resume(RUN, START.plusSeconds(100), RETENTION, Instant.EPOCH)).isTrue();
+assertThat(parsed().resume(RUN + 1, START, RETENTION, Instant.EPOCH)).isTrue();
 }
 
 @Test
 void anIdleSubscriberStaysCurrentButOneWithABacklogDoesNot() {
 point.ready(START);
 IntStream.rangeClosed(1, 600).forEach(i -> deliver(publisher(1), i, START, START.plusSeconds(i)));
-assertThat(parsed().resume(RUN, START.plusSeconds(601), RETENTION)).isTrue();
+assertThat(parsed().resume(RUN, START.plusSeconds(601), RETENTION, Instant.EPOCH)).isTrue();
 
 point.tick(START.plusSeconds(605));
-assertThat(parsed().resume(RUN, START.plusSeconds(606), RETENTION)).isFalse();
+assertThat(parsed().resume(RUN, START.plusSeconds(606), RETENTION, Instant.EPOCH)).isFalse();
+}
+
+@Test
+void anInterruptionWhileTheSubscriberWasAwayIsReportedOnce() {
+assertThat(point.resume(RUN, START.plusSeconds(9), RETENTION, START.plusSeconds(5))).isTrue();
+assertThat(parsed().resume(RUN, START.plusSeconds(10), RETENTION, START.plusSeconds(5))).isFalse();
 }
 }
