@@ -44,7 +44,7 @@ public final class FeedSubscription<T> implements Subscription {
     public static <T> Subscription start(
             String subject, Function<Runnable, Feed<T>> open, Consumer<? super T> listener) {
         FeedSubscription<T> subscription = new FeedSubscription<>(subject, open, listener);
-        ListenerThreads.POOL.execute(subscription::drain);
+        ListenerThreads.POOL.execute(subscription::deliverAll);
         return subscription;
     }
 
@@ -66,11 +66,11 @@ public final class FeedSubscription<T> implements Subscription {
 
     private void wake() {
         if (wakeUps.getAndIncrement() == 0) {
-            ListenerThreads.POOL.execute(this::drain);
+            ListenerThreads.POOL.execute(this::deliverAll);
         }
     }
 
-    private void drain() {
+    private void deliverAll() {
         try {
             long served = wakeUps.get();
             while (deliverAvailable()) {

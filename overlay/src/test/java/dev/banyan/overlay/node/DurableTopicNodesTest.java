@@ -31,7 +31,7 @@ import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
 import static dev.banyan.overlay.Patience.SOON;
-import static dev.banyan.overlay.Patience.await;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
