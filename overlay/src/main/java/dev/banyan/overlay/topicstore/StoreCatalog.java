@@ -26,6 +26,7 @@ record Saved(int version, List<KnownStore> stores) {}
 
 private final StoreHost host;
 private final Executor disk;
+private final long startedMillis;
 
 /** This node's store comes first, because it is the cheapest to read. */
 private volatile List<KnownStore> stores = List.of();
@@ -33,6 +34,7 @@ private volatile List<KnownStore> stores = List.of();
 StoreCatalog(StoreHost host, Executor disk) {
 this.host = host;
 this.disk = disk;
+this.startedMillis = host.millis();
 host.directory().map(directory -> directory.resolve(FILE)).filter(Files::exists).ifPresent(file -> {
 try {
 learn(Files.readAllBytes(file));
@@ -51,9 +53,9 @@ List<KnownStore> of(String key) {
 return all().stream().filter(store -> store.storesAnyOf(key)).toList();
 }
 
-/** Whether subscriptions still wait for what this store may have. */
+/** Whether subscriptions still wait for what this store may have. The time for which this node was down does not count. */
 boolean isAwaited(KnownStore store) {
-return store.online() || host.millis() - store.offlineSinceMillis() < host.settings().storeWait().toMillis();
+return store.online() || host.millis() - Math.max(startedMillis, store.offlineSinceMillis()) < host.settings().storeWait().toMillis();
 }
 
 boolean isOnline(String address) {

@@ -145,6 +145,10 @@ position.bookmark(key, 0).closed |= cause == EndCause.CLOSED;
 }
 
 private void update(StreamKey key, Consumer<MergedStream> change) {
+if (!streams.containsKey(key.publisher())) {
+// It may have been left to the listing.
+started(key, 1);
+}
 MergedStream stream = streams.get(key.publisher());
 if (stream != null) {
 change.accept(stream);

@@ -188,4 +188,14 @@ assertThat(catalog.of("orders.eu")).map(KnownStore::online).containsExactly(fals
 rig.pass(Duration.ofMinutes(1));
 assertThat(catalog.all()).isEmpty();
 }
+
+@Test
+void theWaitForAnOfflineStoreStartsAgainWithTheNode() throws Exception {
+rig.online("a");
+Files.write(directory.resolve("stores.json"), rig.context.catalog.export(Integer.MAX_VALUE));
+rig.pass(StoreRig.STORE_WAIT);
+StoreCatalog restarted = new StoreCatalog(rig.context.host, Runnable::run);
+
+assertThat(restarted.all()).hasSize(2).allMatch(restarted::isAwaited);
+}
 }
