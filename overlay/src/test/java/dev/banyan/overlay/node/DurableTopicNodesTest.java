@@ -1,5 +1,8 @@
 package dev.banyan.overlay.node;
 
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.apache.pekko.stream.javadsl.Sink;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.AckRequirement;
@@ -227,5 +230,15 @@ store("orders.wild", "x");
 Await.result(all.drain(), SOON);
 
 assertThat(topics).contains("orders.wild").noneMatch(TopicFilter::isInternal);
+}
+
+@Test
+void aThousandSubscriptionsResumeAtOnceWithoutAThreadEach() {
+store("orders.crowd", "1", "2");
+int threads = Thread.activeCount();
+List<CompletionStage<List<Delivery<String>>>> replays = IntStream.range(0, 1000).mapToObj(i -> topic("a", "orders.crowd").subscribe(ListenOptions.after(Map.of(), Instant.EPOCH)).takeWhile(delivery -> !delivery.marksEndOfReplay()).filter(Delivery.Message.class::isInstance).runWith(Sink.<Delivery<String>>seq(), nodes.node("a").system())).toList();
+
+replays.forEach(replay -> assertThat(Await.result(replay, SOON)).hasSize(2));
+assertThat(Thread.activeCount() - threads).isLessThan(500);
 }
 }
