@@ -57,7 +57,7 @@ fleet = ProcessFleet.withEdges(directory, 5, "");
 for (String store : List.of("n1", "n2")) {
 Files.writeString(fleet.node(store).config, "banyan.topic.durable = [\"orders.>\"]", StandardOpenOption.APPEND);
 }
-fleet.startAll();
+start(fleet.all());
 publish(100, List.of());
 Set<String> received = replay();
 
@@ -70,7 +70,7 @@ for (NodeProcess node : fleet.all()) {
 node.kill();
 }
 Files.move(directory.resolve("n1/state/topics"), directory.resolve("erased"));
-fleet.startDead();
+start(fleet.all());
 assertThat(topics()).containsPattern("billing +n5 +orders.eu +away +\\d{5,}");
 received.addAll(replay());
 
@@ -78,6 +78,13 @@ assertThat(acknowledged.size()).isEqualTo(MESSAGES);
 assertThat(acknowledged.stream().filter(value -> !received.contains(value)).limit(10)).isEmpty();
 await("the erased store refills").atMost(STEP).untilAsserted(() -> assertThat(topics()).containsPattern("orders.eu +n1 +" + received.size()).containsPattern("orders.eu +n2 +" + received.size()));
 System.out.println(topics());
+}
+
+private void start(List<NodeProcess> nodes) throws IOException {
+for (NodeProcess node : nodes) {
+node.start();
+}
+nodes.forEach(node -> node.awaitTreeOf(fleet.all().size()));
 }
 
 private String topics() {
@@ -104,7 +111,7 @@ await("the first acknowledgement").atMost(STEP).pollInterval(Duration.ofMillis(1
 for (NodeProcess victim : victims) {
 victim.kill();
 }
-fleet.startDead();
+start(victims);
 assertThat(publisher.waitFor(STEP.toSeconds(), TimeUnit.SECONDS)).isTrue();
 for (String line : Files.readAllLines(output)) {
 acknowledged.add(prefix + JSON.readTree(line).get("number").asLong());
