@@ -22,7 +22,7 @@ import org.apache.pekko.http.javadsl.model.MediaTypes;
  * client's one handler also gets the notices of loss.
  */
 final class EventStream {
-private static final int CHUNK_BYTES = 16 << 10;
+
 
 /** Clients wait between this and three times as long, so that they do not all reconnect at once. */
 private static final int RETRY_MILLIS = 1000;
@@ -60,14 +60,19 @@ ListenOptions options() {
 return options;
 }
 
-HttpResponse response(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
+Source<ByteString, NotUsed> body(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
 ByteString retry = ByteString.fromString("retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS) + "\n\n");
 ByteString head = interrupted ? retry.concat(encode(SubscriptionEvent.of(TopicLine.interrupted()))) : retry;
-Source<ByteString, NotUsed> body = events.map(Optional::of)
+return events.map(Optional::of)
 .keepAlive(keepAlive, Optional::empty)
 .map(event -> event.map(this::encode).orElseGet(this::heartbeat))
 .prepend(Source.single(head))
-.batchWeighted(CHUNK_BYTES, bytes -> (long) bytes.size(), bytes -> bytes, ByteString::concat);
+;
+}
+
+/** Adds keep-alives of its own, because those of {@link #body} are late while many subscribers are busy. */
+static HttpResponse response(Source<ByteString, NotUsed> chunks, Duration keepAlive) {
+Source<ByteString, NotUsed> body = chunks.keepAlive(keepAlive.plusSeconds(1), () -> ByteString.fromString(":\n\n"));
 return Responses.uncached(HttpResponse.create().withEntity(HttpEntities.create(MediaTypes.TEXT_EVENT_STREAM.toContentType(), body))).addHeader(RawHeader.create("X-Accel-Buffering", "no"));
 }
 

@@ -41,13 +41,19 @@ final class Responses {
 
     /** Streams one JSON object per line, with an empty line as a keep-alive. */
     static HttpResponse lines(Source<?, NotUsed> reports, Duration keepAlive) {
-        Source<ByteString, NotUsed> lines = reports.map(
-                        report -> ByteString.fromArray(bytes(report)).concat(LINE_END))
-                .keepAlive(keepAlive, () -> LINE_END);
-        return uncached(HttpResponse.create().withEntity(HttpEntities.create(LINES, lines)));
-    }
+        return encodedLines(reports.map(Responses::line), keepAlive);
+}
 
-    /** Adds {@code Cache-Control: no-store}. */
+/** As {@link #lines}, for the results of {@link #line}. */
+static HttpResponse encodedLines(Source<ByteString, NotUsed> lines, Duration keepAlive) {
+return uncached(HttpResponse.create().withEntity(HttpEntities.create(LINES, lines.keepAlive(keepAlive, () -> LINE_END))));
+}
+
+static ByteString line(Object report) {
+return ByteString.fromArrayUnsafe(bytes(report)).concat(LINE_END);
+}
+
+/** Adds {@code Cache-Control: no-store}. */
     static HttpResponse uncached(HttpResponse response) {
         return response.addHeader(NO_STORE);
     }

@@ -1,5 +1,11 @@
 package dev.banyan.server.admin.routes;
 
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.util.ByteString;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.javadsl.AsPublisher;
+import org.apache.pekko.stream.javadsl.Keep;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -34,6 +40,8 @@ final class SubscribeRoutes extends AllDirectives {
 static final String DURABLE = "durable";
 static final List<String> PARAMETERS = List.of("from", "slow", "pattern", DURABLE);
 
+private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
+private static final int CHUNK_BYTES = 32 << 10;
 private static final String ACK_FORM = "; send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true";
 
 private final ActorSystem<?> system;
@@ -70,8 +78,8 @@ throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/e
 Source<SubscriptionEvent, Subscription> source = source(access, topic, query, sse.map(EventStream::options).orElse(requested));
 OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
 return onSuccess(vacate(requested, topic), vacant -> limit.ifBelowLimit(() -> {
-Source<SubscriptionEvent, NotUsed> events = start(requested.durableName().map(name -> durable(name, topic, source)).orElse(source).via(access.untilRevoked()), limit);
-return complete(sse.map(stream -> stream.response(events, keepAlive)).orElseGet(() -> Responses.lines(events.map(SubscriptionEvent::line), keepAlive)));
+Source<SubscriptionEvent, NotUsed> events = withReady(requested.durableName().map(name -> durable(name, topic, source)).orElse(source).via(access.untilRevoked()), limit);
+return complete(sse.map(stream -> EventStream.response(start(stream.body(events, keepAlive)), keepAlive)).orElseGet(() -> Responses.encodedLines(start(events.map(event -> Responses.line(event.line()))), keepAlive)));
 }));
 }
 
@@ -128,12 +136,26 @@ session.ended().thenRun(() -> sessions.remove(name, session));
 return session.attach(source);
 }
 
-private Source<SubscriptionEvent, NotUsed> start(Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
-// An error would overtake messages where one stream becomes two and where two become one; a line does not.
-Pair<Subscription, Source<SubscriptionEvent, NotUsed>> running = source.watchTermination(limit::counted)
+private static Source<SubscriptionEvent, NotUsed> withReady(Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
+CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
+return source.watchTermination(limit::counted)
+// An error would overtake the messages in later buffers; a line does not.
 .recover(OpenStreams.failed(error -> SubscriptionEvent.of(TopicLine.error(error))))
-.preMaterialize(system);
-CompletionStage<List<SubscriptionEvent>> ready = running.first().ready().handle((done, failure) -> failure == null ? List.of(SubscriptionEvent.of(TopicLine.ready())) : List.of());
-return running.second().merge(Source.completionStage(ready).mapConcat(event -> event));
+.merge(Source.completionStage(ready).mapConcat(event -> event))
+.mapMaterializedValue(subscription -> {
+subscription.ready().whenComplete((done, failure) -> ready.complete(failure == null ? List.of(SubscriptionEvent.of(TopicLine.ready())) : List.of()));
+return NotUsed.getInstance();
+});
+}
+
+/** Runs a subscription on the subscribers' threads. Its connection takes one chunk at a time, so chunks grow under load. */
+private Source<ByteString, NotUsed> start(Source<ByteString, NotUsed> encoded) {
+var chunks = encoded.batchWeighted(CHUNK_BYTES, bytes -> (long) bytes.size(), bytes -> bytes, ByteString::concat)
+.<ByteString>map(ByteString::compact)
+.toMat(Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
+.withAttributes(ActorAttributes.dispatcher(DISPATCHER))
+.run(system);
+// The buffer size is an attribute of the stage that follows the publisher.
+return Source.fromPublisher(chunks).map(chunk -> chunk).addAttributes(Attributes.inputBuffer(1, 1));
 }
 }

@@ -74,8 +74,11 @@ final class AdminNode implements AutoCloseable {
                           loggers = ["org.apache.pekko.event.slf4j.Slf4jLogger"]
                           logging-filter = "org.apache.pekko.event.slf4j.Slf4jLoggingFilter"
                           coordinated-shutdown.run-by-jvm-shutdown-hook = off
+                          actor.http-subscriber-dispatcher.throughput = 1
+                          io.tcp.gate-mailbox.mailbox-type = "dev.banyan.overlay.admission.GateMailbox"
+                          actor.deployment."/IO-TCP".mailbox = "pekko.io.tcp.gate-mailbox"
                         }
-                        """).withFallback(ConfigFactory.parseResources("banyan-pekko.conf").withOnlyPath("pekko.io.tcp")).withFallback(ConfigFactory.load());
+                        """).withFallback(ConfigFactory.load());
     }
 
     HttpRequest.Builder request(String path) {

@@ -280,4 +280,12 @@ assertThat(ended).succeedsWithin(SOON);
 unread.close();
 }
 }
+
+@Test
+void subscriptionsDoNotRunOnTheThreadsThatServeRequests() throws Exception {
+node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
+node.backend.deliveries = Source.single(1).map(number -> message(number, utf8(Thread.currentThread().getName()), Headers.NONE));
+
+assertThat(node.get("/v1/topics/news/messages").body()).contains("http-subscriber-dispatcher");
+}
 }
