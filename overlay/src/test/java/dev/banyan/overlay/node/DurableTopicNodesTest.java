@@ -203,7 +203,7 @@ first.waitUntilReady(SOON);
 assertThatThrownBy(() -> topic("a", "orders.one").listen(options, delivery -> {}).waitUntilReady(SOON)).hasMessageContaining("single is in use");
 assertThatThrownBy(() -> Await.result(party.at("a").deleteDurableName("single"), SOON)).hasMessageContaining("single is in use");
 Await.result(first.drain(), SOON);
-assertThatThrownBy(() -> replay("a", "orders.two", options)).hasMessageContaining("belongs to orders.one");
+assertThatThrownBy(() -> replay("a", "orders.two", options)).hasMessageContaining("belongs to the topic orders.one");
 assertThat(Await.result(party.at("a").deleteDurableName("single"), SOON)).isTrue();
 assertThat(replay("a", "orders.two", options)).isEmpty();
 }
