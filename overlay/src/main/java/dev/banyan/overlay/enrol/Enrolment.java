@@ -1,5 +1,6 @@
 package dev.banyan.overlay.enrol;
 
+import java.time.Duration;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
@@ -30,6 +31,9 @@ public final class Enrolment {
     private static final String ROOT = "banyan";
     private static final String ORIGIN = "chosen when the node joined";
 
+    /** A certificate must still be valid when TLS starts, which can take this long on a busy machine. */
+    public static final Duration START_TIME = Duration.ofSeconds(10);
+
     private Enrolment() {}
 
     /**
@@ -50,7 +54,7 @@ public final class Enrolment {
         Optional<SecuritySettings.Files> files =
                 SecuritySettings.from(node.section("security")).credentials();
         Optional<IdentityDirectory> identity = identity(node);
-        if (files.isPresent() && identity.isPresent() && hasExpired(files.get().certificate())) {
+        if (files.isPresent() && identity.isPresent() && expiresWithin(START_TIME, files.get().certificate())) {
             renew(node, identity.get(), files.get(), join);
         }
         return completed;
@@ -189,11 +193,11 @@ public final class Enrolment {
     }
 
     /** An unreadable file is reported when TLS starts. */
-    private static boolean hasExpired(Path certificate) {
+    private static boolean expiresWithin(Duration time, Path certificate) {
         try {
             return PemFile.readCertificates(certificate).stream()
                     .anyMatch(one -> one.getBasicConstraints() < 0
-                            && one.getNotAfter().toInstant().isBefore(Instant.now()));
+                            && one.getNotAfter().toInstant().isBefore(Instant.now().plus(time)));
         } catch (IOException e) {
             return false;
         }
@@ -210,6 +214,10 @@ public final class Enrolment {
             try {
                 renewal.renew(files, declaration(banyan));
             } catch (EnrolException e) {
+                if (!expiresWithin(Duration.ZERO, files.certificate())) {
+                    // The running node tries again, and reports the failure.
+                    return;
+                }
                 if (!join.hasToken() || !files.equals(identity.files())) {
                     throw e;
                 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.issuer;
 
+import dev.banyan.overlay.enrol.Enrolment;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.enrol.Declaration;
@@ -192,7 +193,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 SecuritySettings.from(banyan.section("security")).credentials().orElse(null);
         if (directory == null
                 || files == null
-                || !Expiry.of(banyan.section("security")).orElseThrow().at().isBefore(Instant.now())) {
+                || !Expiry.of(banyan.section("security")).orElseThrow().at().isBefore(Instant.now().plus(Enrolment.START_TIME))) {
             return;
         }
         try {
