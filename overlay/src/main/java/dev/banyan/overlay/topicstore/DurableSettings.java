@@ -27,6 +27,6 @@ TopicFilter unused = new TopicFilter(pattern);
 throw topic.bad("durable", "'" + pattern + "' is not a topic pattern: " + e.getMessage());
 }
 }
-return new DurableSettings(patterns, topic.positiveDuration("durable-max-age"), topic.bytesBetween(2L * messageBytesMax, 1L << 43, "durable-max-bytes"), topic.duration("store-wait"));
+return new DurableSettings(patterns, topic.positiveDuration("durable-max-age", Duration.ofDays(7)), topic.bytesBetween(2L * messageBytesMax, 1L << 43, "durable-max-bytes", Math.max(1L << 30, 2L * messageBytesMax)), topic.duration("store-wait", Duration.ofMinutes(10)));
 }
 }

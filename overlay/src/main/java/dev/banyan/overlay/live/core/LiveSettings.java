@@ -97,7 +97,7 @@ public record LiveSettings(
                 live.intBetween(1, 10_000, "departed-limit", 256),
                 live.intBetween(1, 1_000_000, "tombstone-limit", 10_000),
                 live.positiveDuration("tombstone-keep", Duration.ofHours(24)),
-                live.positiveDuration("retain"),
+                live.positiveDuration("retain", Duration.ofMinutes(3)),
                 live.positiveDuration("slow-grace"),
                 live.bytesBetween(1, GIB, "slow-progress", 64 * KIB),
                 live.positiveDuration("orphan-grace", orphanGrace),
