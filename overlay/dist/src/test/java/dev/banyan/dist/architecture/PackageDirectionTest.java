@@ -387,10 +387,10 @@ Part.of(
                         "tree.config"),
                 Part.of("server.admin.console"),
                 Part.of("server.admin.json", "overlay", "overlay.status"),
-                Part.of("server.admin", "overlay", "overlay.status", "server.admin.json", "tree.config"),
+                Part.of("server.admin", "overlay.live.core", "overlay.topic", "overlay", "overlay.status", "server.admin.json", "tree.config"),
                 Part.of(
                         "server.admin.routes",
-                        "overlay",
+                        "overlay.live.core", "overlay.topic", "overlay",
                         "overlay.admission",
                         "overlay.status",
                         "server.admin",
@@ -586,7 +586,7 @@ Part.of(
                         "overlay.node.config"),
                 Part.of(
                         "server.cli.messaging",
-                        "server.cli",
+                        "server.admin", "server.cli",
                         "server.cli.text",
                         "server.cli.client",
                         "server.cli.options",
