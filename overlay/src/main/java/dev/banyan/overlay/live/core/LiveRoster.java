@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Map;
 import java.util.function.Predicate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.roster.SubtreeRoster;
@@ -67,15 +68,36 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
             NodeId former = via(node);
             endMoves(move -> move.formerVia().equals(child)
                     && (next.parent().isEmpty() ? move.path().contains(node) : move.path().get(0).equals(node) && isNewer(next)));
-            if (next.parent().isPresent() && former != null && !former.equals(child) && isNewer(next) && !isMissing(node)
-                    && moves.size() < state.settings.rosterLimit()) {
-                List<NodeId> path = new ArrayList<>();
-                for (NodeId at = node; at != null && contains(at) && !path.contains(at); at = parentOf(at)) {
-                    path.add(at);
-                }
-                moves.add(new Move(former, path, state.nowNanos + MOVE_TIMEOUT_NANOS));
+            if (next.parent().isEmpty() || former == null || former.equals(child) || isMissing(node)) {
+                continue;
+            }
+            if (isNewer(next)) {
+                beginMove(former, node, Map.of());
+            } else if (next.number() < memberRecord(node).orElseThrow().number()) {
+                // The former parent has moved too, before noticing that the member left it.
+                beginMove(child, node, parentsIn(memberRecords));
             }
         }
+    }
+
+    private static Map<NodeId, NodeId> parentsIn(List<LiveMembershipRecord> memberRecords) {
+        Map<NodeId, NodeId> parents = new TreeMap<>();
+        memberRecords.forEach(next -> next.parent().ifPresent(parent -> parents.put(next.node(), parent)));
+        return parents;
+    }
+
+    /** @param reportedParents parents on the former line that override those in the roster */
+    private void beginMove(NodeId formerVia, NodeId node, Map<NodeId, NodeId> reportedParents) {
+        if (moves.size() >= state.settings.rosterLimit()) {
+            return;
+        }
+        List<NodeId> path = new ArrayList<>();
+        NodeId at = node;
+        while (at != null && !at.equals(state.self) && !path.contains(at)) {
+            path.add(at);
+            at = reportedParents.containsKey(at) ? reportedParents.get(at) : parentOf(at);
+        }
+        moves.add(new Move(formerVia, path, state.nowNanos + MOVE_TIMEOUT_NANOS));
     }
 
     private boolean isNewer(LiveMembershipRecord next) {
