@@ -97,7 +97,8 @@ final class Absences {
     /** Called before a link is removed. */
     void linkClosing(PeerLink link, boolean processGone) {
         RecoveryMessage.Coverage known = coverage;
-        if (processGone && known != null && known.root().equals(link.peer)) {
+        // A root that was silent before it ended may have sent messages that never arrived.
+        if (processGone && !link.suspected && known != null && known.root().equals(link.peer)) {
             adopt(new RecoveryMessage.Coverage(known.root(), known.partial(), true, known.losses(), 0));
         }
         if (!link.refusedStreams.isEmpty() && (processGone || link.leaving)) {
@@ -228,10 +229,24 @@ final class Absences {
         if (from != state.parent || state.root) {
             return;
         }
+        reportIfLate(from, message.root());
         coveredBy = from;
         missRoot(message.root());
         coverageLossNanos = state.nowNanos - message.lossAgeNanos();
         adopt(new RecoveryMessage.Coverage(message.root(), message.partial(), message.ended(), message.losses(), 0));
+    }
+
+    /** A new root waits only for the orphan grace period, and cannot miss a member that it has never known. */
+    private void reportIfLate(PeerLink from, NodeId root) {
+        PeerLink former = coveredBy;
+        RecoveryMessage.Coverage known = coverage;
+        if (former == null || former == from || known == null) {
+            return;
+        }
+        boolean replaced = !known.root().equals(root) && !known.root().equals(state.self);
+        if (replaced && state.nowNanos - former.lastFrameNanos > state.settings.orphanGrace().toNanos()) {
+            note(state.self, new Absence(former.lastFrameNanos, LiveState.NEVER, state.nowNanos));
+        }
     }
 
     private void adopt(RecoveryMessage.Coverage next) {
@@ -360,7 +375,8 @@ final class Absences {
         if (absence.forgottenNanos() >= rootSinceNanos) {
             lose();
         } else if (!member.equals(state.self)
-                && state.archive.forgottenNanos >= Math.max(absence.sinceNanos(), rootSinceNanos)) {
+                && state.archive.forgottenNanos >= Math.max(absence.sinceNanos() - DELIVERY_NANOS, rootSinceNanos)) {
+            // An absence is noticed some time after the link has stopped delivering.
             interrupt(new RecoveryMessage.Interrupted(Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
         }
         return true;

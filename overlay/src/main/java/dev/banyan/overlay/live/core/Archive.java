@@ -20,6 +20,19 @@ final class Archive {
     /** Streams expire in batches, so that an idle node rarely wakes. */
     private static final long SWEEP_NANOS = 1_000_000_000;
 
+    private static final int CLOSED_BLOCKS_MAX = 4096;
+
+    /** 64 consecutive publisher numbers of a node. */
+    private record Block(NodeId publisher, int index) {
+        static Block of(StreamId id) {
+            return new Block(id.publisher(), id.number() / Long.SIZE);
+        }
+
+        static long bit(StreamId id) {
+            return 1L << (id.number() % Long.SIZE);
+        }
+    }
+
     private final LiveState state;
 
     /** Oldest first, as are the subsets below. */
@@ -30,6 +43,9 @@ final class Archive {
 
     /** For each node, the highest publisher number whose tombstone was dropped. */
     private final LinkedHashMap<NodeId, Integer> dropped = new LinkedHashMap<>();
+
+    /** One bit for each closed stream whose tombstone was dropped; oldest block first. */
+    private final LinkedHashMap<Block, Long> closed = new LinkedHashMap<>();
 
     private long bytes;
     private int pinnedCount;
@@ -54,6 +70,18 @@ final class Archive {
     /** Whether this node may have delivered the stream and dropped its tombstone. */
     boolean mayHaveDropped(StreamId id) {
         return id.number() <= dropped.getOrDefault(id.publisher(), 0);
+    }
+
+    /** Whether the stream had been closed when its tombstone was dropped, so that subscriptions are done with it. */
+    boolean droppedClosed(StreamId id) {
+        return (closed.getOrDefault(Block.of(id), 0L) & Block.bit(id)) != 0;
+    }
+
+    private void rememberClosed(StreamId id) {
+        closed.merge(Block.of(id), Block.bit(id), (known, bit) -> known | bit);
+        if (closed.size() > CLOSED_BLOCKS_MAX) {
+            closed.remove(closed.keySet().iterator().next());
+        }
     }
 
     void add(StreamState stream, long ageNanos) {
@@ -142,6 +170,9 @@ final class Archive {
             withdraw(stream);
             discard(stream);
             remove(stream);
+            if (stream.endCause == EndCause.CLOSED) {
+                rememberClosed(stream.id);
+            }
             dropped.merge(stream.id.publisher(), stream.id.number(), Math::max);
             if (dropped.size() > state.settings.rosterLimit()) {
                 dropped.remove(dropped.keySet().iterator().next());

@@ -281,6 +281,12 @@ final class Endings {
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.retired) {
             stream.heardOf(retained.last());
+            Channel channel = from.channels.get(id);
+            if (channel != null) {
+                // The neighbour grants no more credit, so an unfinished transfer would keep the stream out of the archive.
+                channel.out.close();
+                state.touch(stream);
+            }
             if (retained.cause() == EndCause.CLOSED) {
                 told(from, end);
                 if (from == state.parent) {

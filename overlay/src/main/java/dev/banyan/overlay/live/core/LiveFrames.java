@@ -27,6 +27,7 @@ final class LiveFrames {
     }
 
     void received(PeerLink link, LiveFrame frame) {
+        link.lastFrameNanos = state.nowNanos;
         frame.accept(new Reader(link));
     }
 
@@ -159,6 +160,9 @@ final class LiveFrames {
             }
             if (archived == null) {
                 stream.inherited = state.root && !state.hasHeardOfStreams && frame.last().number() > 0;
+                if (state.archive.droppedClosed(stream.id)) {
+                    stream.closedForSerial = state.subscriptionSerial;
+                }
                 state.add(stream);
             } else {
                 parts.endings().revive(stream, topic);

@@ -62,6 +62,9 @@ final class PeerLink extends Outlet {
     /** Streams of a child that found no room; at most the stream limit. */
     final LinkedHashSet<StreamId> refusedStreams = new LinkedHashSet<>();
 
+    /** When the last control frame arrived. */
+    long lastFrameNanos;
+
     private int aliases;
     private int peerAliases;
 
