@@ -1,5 +1,6 @@
 package dev.banyan.sim;
 
+import org.junit.jupiter.params.provider.ValueSource;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -74,6 +75,12 @@ class DeliveryGuaranteeSimulationTest {
             simulation.runFor(Duration.ofSeconds(2));
         } while (!faults().isEmpty() && simulation.nowNanos() < deadline);
         assertThat(faults()).as(SimGroups.rerun(simulation)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {2744, 5348, 5944, 7644, 8304, 8824, 5204, 5300, 5629, 6535, 7939, 7967, 3039, 3193, 9789})
+    void rareInterleavingsKeepTheGuarantee(long seed) {
+        aReadySubscriptionGetsEveryLaterMessageOrAGapOrAnInterruption(seed);
     }
 
     private void start(long seed) {

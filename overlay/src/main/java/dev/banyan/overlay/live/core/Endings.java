@@ -272,6 +272,12 @@ final class Endings {
     void retainedTold(PeerLink from, RecoveryMessage.Retained retained) {
         StreamId id = retained.history().stream();
         StreamState known = state.stream(id);
+        Channel channel = from.channels.get(id);
+        if (channel != null && !channel.stream.retired) {
+            // The neighbour grants no more credit, so an unfinished transfer would keep the stream out of the archive.
+            channel.out.close();
+            state.touch(channel.stream);
+        }
         if (known != null && known.local && !known.retired) {
             return;
         }
@@ -281,12 +287,6 @@ final class Endings {
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.retired) {
             stream.heardOf(retained.last());
-            Channel channel = from.channels.get(id);
-            if (channel != null) {
-                // The neighbour grants no more credit, so an unfinished transfer would keep the stream out of the archive.
-                channel.out.close();
-                state.touch(stream);
-            }
             if (retained.cause() == EndCause.CLOSED) {
                 told(from, end);
                 if (from == state.parent) {

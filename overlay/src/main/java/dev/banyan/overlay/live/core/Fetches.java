@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Fetches {
     private static final long ROOM_TIMEOUT_NANOS = 10_000_000_000L;
-    private static final long ROOM_RETRY_NANOS = 100_000_000;
+    private static final long RETRY_NANOS = 100_000_000;
     private static final long NOTHING = Long.MAX_VALUE;
 
     private final LiveState state;
@@ -136,12 +136,17 @@ final class Fetches {
             search.fromNumber = wanted;
             search.tried.clear();
         }
+        preferNewChild(stream, search);
         if (search.asked == null && wanted != NOTHING) {
             askNext(stream, search, wanted);
         }
         answerRequests(stream, search);
         boolean exhausted = search.asked == null;
-        boolean over = exhausted && (wanted == NOTHING || !state.partial || !stream.timeline.dated);
+        boolean silent = exhausted && wanted != NOTHING && isSilentTowardsPublisher(stream);
+        if (silent) {
+            retryNanos = Math.min(retryNanos, state.nowNanos + RETRY_NANOS);
+        }
+        boolean over = exhausted && !silent && (wanted == NOTHING || !state.partial || !stream.timeline.dated);
         for (SubscriptionState subscription : List.copyOf(search.subscriptions)) {
             long first = subscription.firstWanted(stream);
             // One that only asked for what is retained does not wait for absent members.
@@ -159,6 +164,24 @@ final class Fetches {
         } else if (exhausted) {
             suspendReaders(stream, search);
         }
+    }
+
+    /** If this node and its parent ask each other, a child that has appeared since is asked before the parent is refused. */
+    private void preferNewChild(StreamState stream, Search search) {
+        PeerLink asked = search.asked;
+        if (asked == null || asked.isChild() || stream.upstream != null || !search.requests.containsKey(asked)) {
+            return;
+        }
+        if (untried(stream, search, asked) != null) {
+            search.tried.remove(asked);
+            search.asked = null;
+        }
+    }
+
+    /** Whether the publisher may be cut off, although it is not missed yet. */
+    private boolean isSilentTowardsPublisher(StreamState stream) {
+        NodeId via = roster.via(stream.id.publisher());
+        return state.links.values().stream().anyMatch(link -> link.suspected && link.peer.equals(via));
     }
 
     /** Readers that have all there is are told that the publisher is lost, and resume when the rest or a gap is certain. */
@@ -235,8 +258,9 @@ final class Fetches {
     private void answerRequests(StreamState stream, Search search) {
         for (PeerLink link : List.copyOf(search.requests.keySet())) {
             long fromNumber = search.requests.getOrDefault(link, NOTHING);
+            boolean undecided = (state.detached && link.isChild()) || isSilentTowardsPublisher(stream);
             // If two neighbours ask each other, the child answers first.
-            boolean exhausted = (search.asked == null && !(state.detached && link.isChild())) || (search.asked == link && !link.isChild());
+            boolean exhausted = (search.asked == null && !undecided) || (search.asked == link && !link.isChild());
             if (exhausted || has(stream, fromNumber)) {
                 search.requests.remove(link);
                 answer(stream, link, fromNumber);
@@ -281,7 +305,7 @@ final class Fetches {
             stream.limit = source.peerHave;
             retention.grant(source);
         } else if (state.nowNanos < search.roomDeadlineNanos) {
-            retryNanos = Math.min(retryNanos, state.nowNanos + ROOM_RETRY_NANOS);
+            retryNanos = Math.min(retryNanos, state.nowNanos + RETRY_NANOS);
         } else {
             state.refuse("retained stream " + stream.id, "memory");
             close(source);

@@ -101,6 +101,7 @@ final class LiveReports {
         TopicState topic = state.topics.get(name);
         if (topic != null) {
             topic.synced = true;
+            topic.streams.values().forEach(this::changed);
             state.touch(topic);
         }
     }
@@ -250,7 +251,18 @@ final class LiveReports {
                 least = child.excluded ? least : Math.min(least, child.least);
             }
         }
-        return new Extent(alias, roster.isAnybodyCountedTwice() || whoHasNotSpoken(stream) ? 0 : least, most, stream.isPublishedBelow(), demoted);
+        boolean unsettled = roster.isAnybodyCountedTwice() || awaitsWithdrawal(stream.topic) || whoHasNotSpoken(stream);
+        return new Extent(alias, unsettled ? 0 : least, most, stream.isPublishedBelow(), demoted);
+    }
+
+    /** Whether the parent still counts subscribers that are gone: a request is withdrawn only after its answer. */
+    private boolean awaitsWithdrawal(TopicState topic) {
+        PeerLink parent = state.parent;
+        return parent != null
+                && !state.root
+                && !parent.synced.contains(topic.name)
+                && audiencesTold.containsKey(topic.name)
+                && topic.audience().members() == 0;
     }
 
     private static int demotedBelow(Channel child) {
