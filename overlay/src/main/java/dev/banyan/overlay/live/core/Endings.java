@@ -272,6 +272,12 @@ final class Endings {
     void retainedTold(PeerLink from, RecoveryMessage.Retained retained) {
         StreamId id = retained.history().stream();
         StreamState known = state.stream(id);
+        Channel channel = from.channels.get(id);
+        if (channel != null && !channel.stream.retired) {
+            // The neighbour grants no more credit, so an unfinished transfer would keep the stream out of the archive.
+            channel.out.close();
+            state.touch(channel.stream);
+        }
         if (known != null && known.local && !known.retired) {
             return;
         }
