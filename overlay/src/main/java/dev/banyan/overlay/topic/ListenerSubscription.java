@@ -177,7 +177,7 @@ CALLING.set(null);
 
     private void release(@Nullable Throwable failure) {
         reader.close();
-reader.whenReleased(() -> complete(failure));
+reader.whenReleased(unsaved -> complete(failure == null ? unsaved : failure));
 }
 
 private void complete(@Nullable Throwable failure) {

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topic;
 
+import java.util.function.Consumer;
 import dev.banyan.overlay.topicstore.StoredSubscription;
 import dev.banyan.overlay.topicstore.ReplayRequest;
 import java.util.Optional;
@@ -152,14 +153,14 @@ named.acknowledge(delivery);
 }
 }
 
-/** Runs a task once a durable name is free and its position is on disk; at once without one. After {@link #close}. */
-@SuppressWarnings("FutureReturnValueIgnored") // releasing does not fail
-void whenReleased(Runnable task) {
+/** Runs a task once a durable name is free and its position is on disk; at once without one. It receives the failure to save, if any. After {@link #close}. */
+@SuppressWarnings("FutureReturnValueIgnored") // the task receives the failure
+void whenReleased(Consumer<@Nullable Throwable> task) {
 StoredSubscription named = durable;
 if (named == null) {
-task.run();
+task.accept(null);
 } else {
-named.release().thenRunAsync(task, wiring.runtime().callbacks());
+named.release().whenCompleteAsync((saved, unsaved) -> task.accept(unsaved), wiring.runtime().callbacks());
 }
 }
 

@@ -127,8 +127,9 @@ reader.drain();
         @Override
         public void postStop() {
             reader.close();
-            OverlayException cause = failure;
-reader.whenReleased(() -> wiring.runtime().callbacks().execute(() -> {
+            OverlayException failed = failure;
+reader.whenReleased(unsaved -> wiring.runtime().callbacks().execute(() -> {
+Throwable cause = failed == null ? unsaved : failed;
 if (cause == null) {
 ended.complete(Done.getInstance());
 } else {

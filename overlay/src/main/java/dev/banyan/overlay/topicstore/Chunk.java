@@ -14,6 +14,20 @@ import java.nio.ByteBuffer;
  */
 @SuppressWarnings("ArrayRecordComponent") // never compared or changed
 record Chunk(long first, long last, long micros, long storedMillis, byte[] bytes) {
+/** Whether the bytes are exactly the whole messages that the numbers claim. */
+boolean isWellFormed() {
+ByteBuffer view = ByteBuffer.wrap(bytes);
+long count = 0;
+for (int at = 0; at < bytes.length; at = next(view, at)) {
+int room = bytes.length - at - MessageFormat.HEADER_BYTES;
+if (room < 0 || MessageFormat.bodyBytes(view.getInt(at)) > room) {
+return false;
+}
+count++;
+}
+return first >= 1 && last >= first && count == last - first + 1;
+}
+
 /** Returns the messages within a range, which must overlap this chunk. */
 Chunk slice(long from, long to) {
 if (from <= first && to >= last) {

@@ -22,6 +22,11 @@ long number() {
 return number;
 }
 
+/** The bytes of the incomplete message. */
+int heldBytes() {
+return heldBytes;
+}
+
 /** Copies the bytes, and returns the messages that they complete, if any. */
 @Nullable Chunk add(ByteBuf bytes) {
 int total = heldBytes + bytes.readableBytes();

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
+import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.IncomingStreams;
 import dev.banyan.overlay.live.SubscriberListener;
 import dev.banyan.overlay.live.core.StreamId;
@@ -38,12 +39,16 @@ return 0;
 }
 }
 
+/** Of the incomplete messages of all streams. Beyond it, the subscription fails. */
+private static final long PARTIAL_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
+
 private final StoreHost host;
 private final Receiver receiver;
 private final long windowBytes;
 private final Map<StreamId, ChunkCutter> cutters = new HashMap<>();
 private final IncomingStreams incoming;
 private long receivedBytes;
+private long partialBytes;
 private long grantedBytes;
 private boolean cancelled;
 
@@ -96,7 +101,7 @@ gap(stream, at, GapReason.RELEASED);
 @Override
 public void gap(StreamId stream, StreamPosition resume, GapReason reason) {
 later(() -> {
-cutters.put(stream, new ChunkCutter(resume.number()));
+discard(cutters.put(stream, new ChunkCutter(resume.number())));
 receiver.jumped(StreamKey.of(stream), resume.number(), reason);
 });
 }
@@ -113,10 +118,27 @@ grant();
 });
 }
 
+private void discard(@Nullable ChunkCutter cutter) {
+if (cutter != null) {
+partialBytes -= cutter.heldBytes();
+}
+}
+
 private @Nullable Chunk cut(StreamId stream, ByteBuf bytes) {
 try {
 ChunkCutter cutter = cutters.get(stream);
-return cutter == null ? null : cutter.add(bytes);
+if (cutter == null) {
+return null;
+}
+int before = cutter.heldBytes();
+Chunk chunk = cutter.add(bytes);
+partialBytes += cutter.heldBytes() - before;
+if (partialBytes > PARTIAL_BYTES_MAX) {
+cancel();
+receiver.closed("the incomplete messages of its publishers exceed " + PARTIAL_BYTES_MAX + " bytes", true);
+return null;
+}
+return chunk;
 } catch (IllegalArgumentException e) {
 cancel();
 receiver.closed("stream " + stream + " is malformed: " + e.getMessage(), true);
@@ -130,6 +152,7 @@ bytes.release();
 public void ended(StreamId stream, EndCause cause) {
 later(() -> {
 ChunkCutter cutter = cutters.remove(stream);
+discard(cutter);
 if (cutter != null) {
 receiver.ended(StreamKey.of(stream), cutter.number(), cause);
 }
@@ -148,6 +171,9 @@ public void demoted(StreamId stream, Duration stalled) {
 
 @Override
 public void closed(String reason, boolean failure) {
-later(() -> receiver.closed(reason, failure));
+later(() -> {
+cutters.clear();
+receiver.closed(reason, failure);
+});
 }
 }

@@ -119,10 +119,18 @@ failed.accept(cause);
 });
 }
 
-void release(String name, Runnable saved) {
+void release(String name, CompletableFuture<Void> saved) {
 inUse.remove(name);
-Optional.ofNullable(positions.get(name)).ifPresent(position -> saveIfChanged(name, position));
-afterWrites(saved);
+ReadPosition position = positions.get(name);
+if (position == null) {
+afterWrites(() -> saved.complete(null));
+return;
+}
+// Even if it is unchanged, because a write in progress may yet fail.
+save(name, position, () -> saved.complete(null), cause -> {
+position.dirty = true;
+saved.completeExceptionally(new OverlayException(cause + "; its messages will be delivered again after a restart"));
+});
 }
 
 void delete(String name, CompletableFuture<Boolean> existed) {

@@ -12,7 +12,7 @@ import dev.banyan.tree.config.Section;
  * @param storeWait how long a subscription waits for a store that is offline
  */
 public record DurableSettings(List<String> patterns, Duration maxAge, long maxBytes, Duration storeWait) {
-private static final int PATTERNS_MAX = 32;
+static final int PATTERNS_MAX = 32;
 
 /** Reads {@code banyan.topic}; errors name the full key. */
 public static DurableSettings from(Section topic, int messageBytesMax) {

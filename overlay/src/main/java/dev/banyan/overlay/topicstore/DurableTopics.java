@@ -149,7 +149,7 @@ return answered;
 
 private void storesChanged() {
 if (!stopped) {
-catalog.online(Stream.concat(table.all().stream().filter(MemberValue::alive).map(MemberValue::value), self.stream()).toList());
+catalog.online(Stream.concat(table.all().stream().filter(entry -> entry.alive() && entry.member().equals(entry.value().node())).map(MemberValue::value), self.stream()).toList());
 context.storesChanged();
 }
 }

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
+import dev.banyan.overlay.live.core.StreamId;
+import java.util.Objects;
 import java.util.List;
 import dev.banyan.overlay.live.core.TopicFilter;
 
@@ -16,8 +18,24 @@ boolean online() {
 return offlineSinceMillis == 0;
 }
 
+/** Whether a record from a peer or a file is usable. */
+boolean isValid() {
+if (node == null || address == null || patterns == null || patterns.size() > DurableSettings.PATTERNS_MAX || patterns.stream().anyMatch(Objects::isNull) || maxAgeMillis < 0 || offlineSinceMillis < 0) {
+return false;
+}
+try {
+for (String pattern : patterns) {
+TopicFilter unused = new TopicFilter(pattern);
+}
+StreamId.checkedTopic(address);
+return true;
+} catch (IllegalArgumentException e) {
+return false;
+}
+}
+
 KnownStore offline(long nowMillis) {
-return online() ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis) : this;
+return online() || offlineSinceMillis > nowMillis ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis) : this;
 }
 
 /** Whether it stores a topic, or some topic that matches the key of a pattern. */

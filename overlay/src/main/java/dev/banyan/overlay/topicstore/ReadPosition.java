@@ -134,6 +134,13 @@ cursors.remove(cursors.keySet().iterator().next());
 return page.forgottenRevision() > Math.max(before.revision(), before.forgotten()) && page.forgottenMicros() >= sinceMicros;
 }
 
+/** Drops the cursors of stores that were erased, retired or forgotten, and returns whether there were any. */
+boolean forgetStoresExcept(List<KnownStore> stores) {
+boolean changed = cursors.keySet().retainAll(stores.stream().map(KnownStore::id).collect(Collectors.toSet()));
+dirty |= changed;
+return changed;
+}
+
 /** Replaces the bookmarks of finished streams by a bit each. */
 void compact(Predicate<Bookmark> inUse) {
 forget(0, bookmark -> bookmark.closed && !inUse.test(bookmark));

@@ -105,7 +105,10 @@ LOG.warn("ignoring a malformed message about durable topics: {}", e.toString());
 return;
 }
 if (envelope.replyTo().isEmpty()) {
-complete(envelope.id(), envelope.message());
+Sent request = sent.get(envelope.id());
+if (request != null) {
+complete(envelope.id(), envelope.message().answers(request.call().request()) ? envelope.message() : new StoreMessage.Failed("its response is malformed"));
+}
 } else if (local != null && TopicFilter.isInternal(envelope.replyTo())) {
 local.serve(envelope.message(), response -> mailbox.send(envelope.replyTo(), Encoding.encode(CODEC, new Envelope(envelope.id(), "", response))));
 }

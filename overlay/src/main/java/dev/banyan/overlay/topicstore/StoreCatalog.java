@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
+import java.time.Duration;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.TopicCodec;
 import org.slf4j.Logger;
 import java.util.Map;
@@ -20,6 +22,7 @@ private static final Logger LOG = LoggerFactory.getLogger(StoreCatalog.class);
 private static final String FILE = "stores.json";
 private static final int VERSION = 1;
 private static final int OFFLINE_MAX = 256;
+private static final Duration REMEMBERED_MAX = Duration.ofDays(90);
 private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
 
 record Saved(int version, List<KnownStore> stores) {}
@@ -45,7 +48,7 @@ LOG.warn("ignoring {}: {}", file, e.toString());
 }
 
 List<KnownStore> all() {
-return stores.stream().filter(store -> store.online() || host.millis() - store.offlineSinceMillis() < store.maxAgeMillis()).toList();
+return stores.stream().filter(store -> store.online() || host.millis() - store.offlineSinceMillis() < Math.min(store.maxAgeMillis(), REMEMBERED_MAX.toMillis())).toList();
 }
 
 /** Returns the stores for a topic, or for the key of a pattern. */
@@ -64,7 +67,7 @@ return stores.stream().anyMatch(store -> store.online() && store.address().equal
 
 /** Sets the stores that are online. */
 synchronized void online(List<KnownStore> online) {
-replace(online, all());
+replace(online.stream().filter(store -> store.isValid() && store.online() && TopicFilter.isInternal(store.address())).toList(), all());
 }
 
 /** Adds the unknown stores of an {@link #export}, as offline. */
@@ -72,7 +75,7 @@ synchronized void learn(byte[] exported) throws IOException {
 if (exported.length > 0) {
 Saved saved = CODEC.decode(ByteBuffer.wrap(exported));
 Encoding.checkVersion(saved.version(), VERSION);
-replace(stores.stream().filter(KnownStore::online).toList(), Stream.concat(all().stream(), saved.stores().stream()).toList());
+replace(stores.stream().filter(KnownStore::online).toList(), Stream.concat(all().stream(), Stream.ofNullable(saved.stores()).flatMap(List::stream).filter(store -> store != null && store.isValid())).toList());
 }
 }
 

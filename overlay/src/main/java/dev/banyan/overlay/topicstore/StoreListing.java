@@ -37,6 +37,10 @@ private Duration pause = Duration.ZERO;
 private long endedNanos;
 private boolean complete;
 private boolean asking;
+
+/** Whether the outstanding request precedes {@link #relist}. */
+private boolean stale;
+
 private boolean cancelled;
 
 StoreListing(StoreContext context, ReadPosition position, boolean withContent, Owner owner) {
@@ -51,11 +55,17 @@ void hurry() {
 pause = Duration.ZERO;
 }
 
+/** Counts every store as unlisted until it has answered a later request. */
+void relist() {
+finished.clear();
+stale = true;
+}
+
 void cancel() {
 cancelled = true;
 }
 
-/** The stores that have never been listed to their end. */
+/** The stores that have yet to be listed to their end. */
 List<KnownStore> unlisted() {
 return context.catalog.of(position.key).stream().filter(store -> finished.getOrDefault(store.node(), 0L) != store.id()).toList();
 }
@@ -76,6 +86,7 @@ if (store == null) {
 endPass();
 } else {
 asking = true;
+stale = false;
 context.client.ask(store, position.nextPage(store.id(), withContent), response -> received(store, response));
 }
 }
@@ -87,7 +98,7 @@ return;
 }
 if (response instanceof StoreMessage.Page page) {
 owner.listed(page.streams(), position.advance(store.id(), page));
-if (!page.more()) {
+if (!page.more() && !stale) {
 finished.put(store.node(), store.id());
 remaining.remove();
 }

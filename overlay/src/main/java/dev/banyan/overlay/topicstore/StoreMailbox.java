@@ -7,7 +7,6 @@ import dev.banyan.overlay.live.MessageFormat;
 import org.jspecify.annotations.Nullable;
 import dev.banyan.overlay.live.core.GapReason;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import dev.banyan.overlay.live.core.EndCause;
 import java.util.Iterator;
@@ -19,17 +18,20 @@ import dev.banyan.overlay.live.core.SlowPolicy;
 final class StoreMailbox implements ChunkFeed.Receiver {
 private static final int STREAMS_MAX = 256;
 private static final int WINDOW_BYTES = 4 << 20;
-private static final int DATAGRAM_BYTES_MAX = MessageFormat.BODY_BYTES_MAX + WINDOW_BYTES;
+
+/** Of all incomplete datagrams. Beyond it, those that have been silent longest are dropped. */
+private static final int PARTIAL_BYTES_MAX = MessageFormat.BODY_BYTES_MAX + WINDOW_BYTES;
 
 private final StoreHost host;
 private final String address;
 private final Consumer<byte[]> receiver;
 private final Runnable onReady;
 private final Map<String, MailboxStream> outgoing = new LinkedHashMap<>(16, 0.75f, true);
-private final Map<StreamKey, ByteArrayOutputStream> partial = new HashMap<>();
+private final Map<StreamKey, ByteArrayOutputStream> partial = new LinkedHashMap<>();
 private @Nullable ChunkFeed feed;
 private boolean ready;
 private long activeNanos;
+private long partialBytes;
 
 StoreMailbox(StoreHost host, String address, Consumer<byte[]> receiver, Runnable onReady) {
 this.host = host;
@@ -87,9 +89,9 @@ fragment(stream, bytes.get(start - 1), bytes.slice(start, at - start));
 }
 
 private void fragment(StreamKey stream, int flags, ByteBuffer bytes) {
-ByteArrayOutputStream begun = partial.remove(stream);
+ByteArrayOutputStream begun = removePartial(stream);
 ByteArrayOutputStream datagram = (flags & MailboxStream.FIRST) != 0 ? new ByteArrayOutputStream() : begun;
-if (datagram == null || datagram.size() > DATAGRAM_BYTES_MAX) {
+if (datagram == null ) {
 return;
 }
 datagram.write(bytes.array(), bytes.arrayOffset(), bytes.remaining());
@@ -98,17 +100,29 @@ receiver.accept(datagram.toByteArray());
 } else {
 activeNanos = host.nanos();
 partial.put(stream, datagram);
+partialBytes += datagram.size();
+while (partialBytes > PARTIAL_BYTES_MAX) {
+removePartial(partial.keySet().iterator().next());
 }
+}
+}
+
+private @Nullable ByteArrayOutputStream removePartial(StreamKey stream) {
+ByteArrayOutputStream begun = partial.remove(stream);
+if (begun != null) {
+partialBytes -= begun.size();
+}
+return begun;
 }
 
 @Override
 public void jumped(StreamKey stream, long number, GapReason reason) {
-partial.remove(stream);
+removePartial(stream);
 }
 
 @Override
 public void ended(StreamKey stream, long last, EndCause cause) {
-partial.remove(stream);
+removePartial(stream);
 }
 
 @Override
@@ -116,5 +130,6 @@ public void closed(String reason, boolean failure) {
 feed = null;
 ready = false;
 partial.clear();
+partialBytes = 0;
 }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
+import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.Set;
 import dev.banyan.overlay.PublisherId;
 import java.util.List;
@@ -22,13 +23,25 @@ sealed interface StoreMessage {
 /** The start time that excludes no message. */
 long ANY_TIME = Long.MIN_VALUE;
 
+/** Whether this response has only well-formed chunks, and only of what was requested. */
+default boolean answers(StoreMessage request) {
+return true;
+}
+
 /**
  * Lists the streams that have changed after a revision, in that order.
  *
  * @param keys topic names, or keys of patterns
  * @param sinceMicros omits streams whose messages are all older, except those of the publishers in {@code always}
  */
-record ListStreams(List<String> keys, long afterRevision, long sinceMicros, Set<PublisherId> always, boolean withContent) implements StoreMessage {}
+record ListStreams(List<String> keys, long afterRevision, long sinceMicros, Set<PublisherId> always, boolean withContent) implements StoreMessage {
+boolean covers(String topic) {
+return keys.stream().anyMatch(key -> {
+TopicFilter pattern = TopicFilter.ofKey(key);
+return pattern == null ? key.equals(topic) : pattern.matches(topic);
+});
+}
+}
 
 /**
  * Answers {@link ListStreams}.
@@ -37,7 +50,12 @@ record ListStreams(List<String> keys, long afterRevision, long sinceMicros, Set<
  * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
  * @param forgottenMicros their latest publication time
  */
-record Page(List<StreamSummary> streams, long revision, boolean more, long forgottenRevision, long forgottenMicros) implements StoreMessage {}
+record Page(List<StreamSummary> streams, long revision, boolean more, long forgottenRevision, long forgottenMicros) implements StoreMessage {
+@Override
+public boolean answers(StoreMessage request) {
+return request instanceof ListStreams list && streams.stream().allMatch(summary -> list.covers(summary.stream().topic()) && summary.content().stream().allMatch(Chunk::isWellFormed));
+}
+}
 
 /** Reads the first stored messages within a range. */
 record Read(StreamKey stream, long from, long to, long sinceMicros) implements StoreMessage {}
@@ -49,7 +67,12 @@ record Read(StreamKey stream, long from, long to, long sinceMicros) implements S
  * @param last the highest number that the store knows to exist
  * @param tooEarly the messages up to this number precede the start time
  */
-record Content(List<Chunk> chunks, long last, long tooEarly) implements StoreMessage {}
+record Content(List<Chunk> chunks, long last, long tooEarly) implements StoreMessage {
+@Override
+public boolean answers(StoreMessage request) {
+return request instanceof Read read && chunks.stream().allMatch(chunk -> chunk.isWellFormed() && chunk.last() >= read.from());
+}
+}
 
 /** Asks for a response when a range is synced, or its write has failed, or a few seconds have passed. */
 record Confirm(StreamKey stream, long from, long to) implements StoreMessage {}

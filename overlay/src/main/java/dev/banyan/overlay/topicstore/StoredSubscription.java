@@ -137,12 +137,12 @@ public void cancel() {
 CompletableFuture<Void> unused = release();
 }
 
-/** Cancels the subscription and releases its name. The result completes when its position is on disk. Any thread. */
+/** Cancels the subscription and releases its name. The result completes when its position is on disk, and fails if it cannot be saved. Any thread. */
 public CompletableFuture<Void> release() {
 if (releasing.compareAndSet(false, true)) {
 later(() -> {
 close("it was cancelled", false);
-request.options().durableName().filter(name -> position != null).ifPresentOrElse(name -> names.release(name, () -> released.complete(null)), () -> released.complete(null));
+request.options().durableName().filter(name -> position != null).ifPresentOrElse(name -> names.release(name, released), () -> released.complete(null));
 });
 }
 return released;
@@ -163,7 +163,7 @@ feed.drain();
 /** Records that a delivery, and the earlier ones of its publisher, have been processed. Any thread. */
 public void acknowledge(Delivery<?> delivery) {
 if (delivery.marksInterruption()) {
-change(changed -> changed.owesNotice = false);
+change(changed -> Optional.ofNullable(merger).ifPresent(StreamMerger::noticeAcknowledged));
 } else if (delivery instanceof Delivery.Message<?> message) {
 mark(message.publisher(), bookmark -> bookmark.acknowledge(message.number()));
 } else if (delivery instanceof Delivery.Gap<?> gap) {

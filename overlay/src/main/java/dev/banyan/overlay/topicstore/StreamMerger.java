@@ -49,6 +49,11 @@ private boolean lists;
 private boolean firstPass = true;
 private boolean replaying = true;
 private boolean allListed;
+
+/** Whether an interruption is unreported because the stores are expected to make up for it. */
+private boolean noticeDeferred;
+
+private long unacknowledgedNotices;
 private boolean reading;
 private boolean cancelled;
 
@@ -90,9 +95,16 @@ due.add(stream);
 }
 
 private void notifyInterruption() {
+noticeDeferred = false;
+unacknowledgedNotices++;
 position.owesNotice = true;
 position.dirty = true;
 output.listener.interrupted();
+}
+
+void noticeAcknowledged() {
+unacknowledgedNotices = Math.max(0, unacknowledgedNotices - 1);
+position.owesNotice = unacknowledgedNotices > 0;
 }
 
 /** Live delivery covers all new messages from now on, so a listing finds the rest. */
@@ -162,9 +174,17 @@ advance();
 
 void interrupted() {
 listing.hurry();
-if (output.acknowledges || context.catalog.of(position.key).stream().noneMatch(store -> store.storesAllOf(position.key))) {
+if (output.acknowledges || !isFullyStored()) {
 notifyInterruption();
+} else {
+noticeDeferred = true;
+allListed = false;
+listing.relist();
 }
+}
+
+private boolean isFullyStored() {
+return context.catalog.of(position.key).stream().anyMatch(store -> store.storesAllOf(position.key));
 }
 
 long pinnedBytes() {
@@ -194,7 +214,19 @@ owe(stream);
 @Override
 public void passEnded(boolean complete) {
 endFirstPass();
-allListed = replaying && listing.unlisted().stream().noneMatch(context.catalog::isAwaited);
+List<KnownStore> unlisted = listing.unlisted();
+allListed = replaying && unlisted.stream().noneMatch(context.catalog::isAwaited);
+// After its replay, a subscription without a name reports each lapse of live delivery itself.
+if (position.forgetStoresExcept(context.catalog.of(position.key)) && (replaying || !output.acknowledges)) {
+notifyInterruption();
+}
+if (noticeDeferred) {
+if (!isFullyStored() || (!replaying && !unlisted.stream().allMatch(context.catalog::isAwaited))) {
+notifyInterruption();
+} else if (unlisted.isEmpty()) {
+noticeDeferred = false;
+}
+}
 
 }
 

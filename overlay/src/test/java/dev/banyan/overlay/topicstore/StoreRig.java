@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.ArrayDeque;
@@ -33,7 +35,10 @@ private long millis = 1_000_000;
 StoreRig(Path directory) throws Exception {
 this.directory = directory;
 StoreHost host = new StoreHost("self", Optional.of(directory), new DurableSettings(List.of("orders.>"), MAX_AGE, MAX_BYTES, STORE_WAIT), null, tasks::add, tasks::add, () -> millis * 1_000_000, () -> millis);
-context = new StoreContext(host, new StoreCatalog(host, unsaved -> {}), (store, request, response) -> stores.get(store.node()).serve(request, response), () -> false, () -> {});
+context = new StoreContext(host, new StoreCatalog(host, unsaved -> {}), (store, request, response) -> stores.get(store.node()).serve(request, answer -> {
+assertThat(answer.answers(request)).isTrue();
+response.accept(answer);
+}), () -> false, () -> {});
 erase("a");
 erase("b");
 online("a", "b");
@@ -51,7 +56,7 @@ stores.put(node, new TopicStore(context.host, databases.get(node)));
 }
 
 private KnownStore known(String node) {
-return new KnownStore(node, stores.get(node).id(), node, List.of("orders.>"), MAX_AGE.toMillis(), 0);
+return new KnownStore(node, stores.get(node).id(), TopicFilter.INTERNAL_PREFIX + node, List.of("orders.>"), MAX_AGE.toMillis(), 0);
 }
 
 void online(String... nodes) {

@@ -42,6 +42,7 @@ private StoreRig rig;
 private ReadPosition position;
 private StreamMerger merger;
 private long heardBytes;
+private String pattern = ">";
 
 @BeforeEach
 void open(@TempDir Path directory) throws Exception {
@@ -59,7 +60,7 @@ subscribe(options, new StartAt(1), Long.MAX_VALUE);
 
 /** A second call continues from the saved position of the first. */
 private void subscribe(ListenOptions options, StartAt start, long credit) {
-ReplayRequest request = new ReplayRequest(new TopicFilter(">").key(), options, start, SlowPolicy.DEMOTE, 100, new Listener());
+ReplayRequest request = new ReplayRequest(new TopicFilter(pattern).key(), options, start, SlowPolicy.DEMOTE, 100, new Listener());
 position = position == null ? request.newPosition() : ReadPosition.restore(position.save());
 merger = new StreamMerger(rig.context, position, request, start, () -> {});
 merger.grant(credit);
@@ -98,6 +99,45 @@ subscribe(ALL);
 pass(StoreRig.STORE_WAIT);
 
 assertThat(heard).containsExactly("1:gap to 1", "1:2", "interrupted", "replayed");
+}
+
+@Test
+void anInterruptionIsReportedOnlyIfAStoreCannotBeListedAfterIt() {
+pattern = "orders.>";
+subscribe(ALL.withDurableName("n"));
+merger.interrupted();
+pass(A_PASS);
+rig.online("a");
+merger.interrupted();
+pass(A_PASS);
+assertThat(heard).containsExactly("replayed");
+
+pass(StoreRig.STORE_WAIT);
+pass(A_PASS);
+assertThat(heard).containsExactly("replayed", "interrupted");
+}
+
+@Test
+void aStoreErasedWhileANameWasAwayIsOneInterruption() throws Exception {
+subscribe(ALL.withDurableName("n"));
+rig.store("a", 1, chunk(1, 1));
+rig.erase("a");
+rig.online("a", "b");
+subscribe(ALL.withDurableName("n"));
+merger.noticeAcknowledged();
+subscribe(ALL.withDurableName("n"));
+
+assertThat(heard).containsExactly("replayed", "interrupted", "replayed", "replayed");
+}
+
+@Test
+void acknowledgingANoticeLeavesALaterOneOwed() {
+subscribe(ALL.withDurableName("n"));
+merger.interrupted();
+merger.interrupted();
+merger.noticeAcknowledged();
+
+assertThat(position.owesNotice).isTrue();
 }
 
 private void expireTwoStreams() {

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.topicstore;
 
+import dev.banyan.overlay.TopicCodec;
+import java.util.Map;
+import java.util.Arrays;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.io.TempDir;
@@ -197,5 +200,33 @@ rig.pass(StoreRig.STORE_WAIT);
 StoreCatalog restarted = new StoreCatalog(rig.context.host, Runnable::run);
 
 assertThat(restarted.all()).hasSize(2).allMatch(restarted::isAwaited);
+}
+
+@Test
+void anInvalidStoreIsNeitherAnnouncedNorLearned() throws Exception {
+List<KnownStore> invalid = List.of(new KnownStore("c", 1, TopicFilter.INTERNAL_PREFIX + "c", List.of("a..b"), Long.MAX_VALUE, 0));
+rig.context.catalog.online(invalid);
+rig.context.catalog.learn(Encoding.encode(TopicCodec.json(StoreCatalog.Saved.class), new StoreCatalog.Saved(1, invalid)));
+
+assertThat(rig.context.catalog.of("orders.eu")).extracting(KnownStore::node).containsExactly("a", "b");
+}
+
+@Test
+void aChunkMustHoldTheMessagesThatItClaims() {
+assertThat(chunk(1, 2, 5).isWellFormed()).isTrue();
+assertThat(new Chunk(1, 1_000_000_000_000L, 0, 0, new byte[0]).isWellFormed()).isFalse();
+assertThat(new Chunk(1, 1, 0, 0, Arrays.copyOf(chunk(1, 1, 50).bytes(), 20)).isWellFormed()).isFalse();
+}
+
+@Test
+void releasingANameFailsIfItsPositionCannotBeSaved() throws Exception {
+DurableNames names = new DurableNames(rig.context.host, Runnable::run);
+names.positions().put("n", new ReadPosition("orders.eu", StoreMessage.ANY_TIME, Map.of()));
+Files.createFile(directory.resolve("subscribers"));
+CompletableFuture<Void> saved = new CompletableFuture<>();
+names.release("n", saved);
+rig.run();
+
+assertThat(saved).isCompletedExceptionally();
 }
 }
