@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
+import java.util.Set;
 import java.util.Collection;
 import java.util.stream.Collectors;
 import java.util.Map;
@@ -132,6 +133,11 @@ if (cursors.size() > CURSORS_MAX) {
 cursors.remove(cursors.keySet().iterator().next());
 }
 return page.forgottenRevision() > Math.max(before.revision(), before.forgotten()) && page.forgottenMicros() >= sinceMicros;
+}
+
+/** The IDs of the stores that have a cursor. */
+Set<Long> stores() {
+return Set.copyOf(cursors.keySet());
 }
 
 /** Drops the cursors of stores that were erased, retired or forgotten, and returns whether there were any. */

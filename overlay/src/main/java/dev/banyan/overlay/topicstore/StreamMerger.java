@@ -54,6 +54,10 @@ private boolean allListed;
 private boolean noticeDeferred;
 
 private long unacknowledgedNotices;
+
+/** The stores that had a cursor at the start, or after the last complete pass. */
+private Set<Long> earlierStores;
+
 private boolean reading;
 private boolean cancelled;
 
@@ -63,6 +67,7 @@ this.context = context;
 this.position = position;
 this.request = request;
 this.start = start;
+this.earlierStores = position.stores();
 this.advanced = advanced;
 this.output = new MergedStream.Output(request.listener(), position.sinceMicros, request.options().durableName().isEmpty());
 this.listing = new StoreListing(context, position, true, this);
@@ -216,9 +221,8 @@ public void passEnded(boolean complete) {
 endFirstPass();
 List<KnownStore> unlisted = listing.unlisted();
 allListed = replaying && unlisted.stream().noneMatch(context.catalog::isAwaited);
-// After its replay, a subscription without a name reports each lapse of live delivery itself.
-if (position.forgetStoresExcept(context.catalog.of(position.key)) && (replaying || !output.acknowledges)) {
-notifyInterruption();
+if (complete || allListed) {
+reportLostStores();
 }
 if (noticeDeferred) {
 if (!isFullyStored() || (!replaying && !unlisted.stream().allMatch(context.catalog::isAwaited))) {
@@ -228,6 +232,17 @@ noticeDeferred = false;
 }
 }
 
+}
+
+/** A store that is gone is a loss, unless another one has stored the same topics all along. */
+private void reportLostStores() {
+List<KnownStore> stores = context.catalog.of(position.key);
+boolean covered = stores.stream().anyMatch(store -> store.online() && earlierStores.contains(store.id()) && store.storesAllOf(position.key));
+// After its replay, a subscription without a name reports each lapse of live delivery itself.
+if (position.forgetStoresExcept(stores) && !covered && (replaying || !output.acknowledges)) {
+notifyInterruption();
+}
+earlierStores = position.stores();
 }
 
 /** As for live streams, a start number does not apply to an open publisher that has not reached it. */

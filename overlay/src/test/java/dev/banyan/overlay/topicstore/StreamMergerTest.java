@@ -118,10 +118,23 @@ assertThat(heard).containsExactly("replayed", "interrupted");
 }
 
 @Test
-void aStoreErasedWhileANameWasAwayIsOneInterruption() throws Exception {
+void erasingOneOfTwoStoresIsNoInterruption() throws Exception {
+pattern = "orders.>";
+subscribe(ALL.withDurableName("n"));
+rig.erase("b");
+rig.online("a", "b");
+subscribe(ALL.withDurableName("n"));
+
+assertThat(heard).containsExactly("replayed", "replayed");
+}
+
+@Test
+void erasingAllStoresWhileANameIsAwayIsOneInterruption() throws Exception {
+pattern = "orders.>";
 subscribe(ALL.withDurableName("n"));
 rig.store("a", 1, chunk(1, 1));
 rig.erase("a");
+rig.erase("b");
 rig.online("a", "b");
 subscribe(ALL.withDurableName("n"));
 merger.noticeAcknowledged();
