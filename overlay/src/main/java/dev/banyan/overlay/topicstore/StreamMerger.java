@@ -49,6 +49,15 @@ private boolean lists;
 private boolean firstPass = true;
 private boolean replaying = true;
 private boolean allListed;
+
+/** Whether an interruption is unreported because the stores are expected to make up for it. */
+private boolean noticeDeferred;
+
+private long unacknowledgedNotices;
+
+/** The stores that had a cursor at the start, or after the last complete pass. */
+private Set<Long> earlierStores;
+
 private boolean reading;
 private boolean cancelled;
 
@@ -58,6 +67,7 @@ this.context = context;
 this.position = position;
 this.request = request;
 this.start = start;
+this.earlierStores = position.stores();
 this.advanced = advanced;
 this.output = new MergedStream.Output(request.listener(), position.sinceMicros, request.options().durableName().isEmpty());
 this.listing = new StoreListing(context, position, true, this);
@@ -90,9 +100,16 @@ due.add(stream);
 }
 
 private void notifyInterruption() {
+noticeDeferred = false;
+unacknowledgedNotices++;
 position.owesNotice = true;
 position.dirty = true;
 output.listener.interrupted();
+}
+
+void noticeAcknowledged() {
+unacknowledgedNotices = Math.max(0, unacknowledgedNotices - 1);
+position.owesNotice = unacknowledgedNotices > 0;
 }
 
 /** Live delivery covers all new messages from now on, so a listing finds the rest. */
@@ -162,9 +179,17 @@ advance();
 
 void interrupted() {
 listing.hurry();
-if (output.acknowledges || context.catalog.of(position.key).stream().noneMatch(store -> store.storesAllOf(position.key))) {
+if (output.acknowledges || !isFullyStored()) {
 notifyInterruption();
+} else {
+noticeDeferred = true;
+allListed = false;
+listing.relist();
 }
+}
+
+private boolean isFullyStored() {
+return context.catalog.of(position.key).stream().anyMatch(store -> store.storesAllOf(position.key));
 }
 
 long pinnedBytes() {
@@ -194,8 +219,30 @@ owe(stream);
 @Override
 public void passEnded(boolean complete) {
 endFirstPass();
-allListed = replaying && listing.unlisted().stream().noneMatch(context.catalog::isAwaited);
+List<KnownStore> unlisted = listing.unlisted();
+allListed = replaying && unlisted.stream().noneMatch(context.catalog::isAwaited);
+if (complete || allListed) {
+reportLostStores();
+}
+if (noticeDeferred) {
+if (!isFullyStored() || (!replaying && !unlisted.stream().allMatch(context.catalog::isAwaited))) {
+notifyInterruption();
+} else if (unlisted.isEmpty()) {
+noticeDeferred = false;
+}
+}
 
+}
+
+/** A store that is gone is a loss, unless another one has stored the same topics all along. */
+private void reportLostStores() {
+List<KnownStore> stores = context.catalog.of(position.key);
+boolean covered = stores.stream().anyMatch(store -> store.online() && earlierStores.contains(store.id()) && store.storesAllOf(position.key));
+// After its replay, a subscription without a name reports each lapse of live delivery itself.
+if (position.forgetStoresExcept(stores) && !covered && (replaying || !output.acknowledges)) {
+notifyInterruption();
+}
+earlierStores = position.stores();
 }
 
 /** As for live streams, a start number does not apply to an open publisher that has not reached it. */
