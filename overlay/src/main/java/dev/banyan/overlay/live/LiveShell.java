@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live;
 
+import java.time.Instant;
 import java.util.Map;
 import java.util.HashMap;
 import dev.banyan.overlay.link.Link;
@@ -83,7 +84,9 @@ public final class LiveShell implements LiveStreams {
     private final Applications applications = new Applications();
     private final AtomicLong subscriptionNumbers = new AtomicLong();
     private final EffectRunner runner;
-    private boolean handling;
+    private long droppedEarly;
+private volatile Instant lastEarlyDrop = Instant.EPOCH;
+private boolean handling;
     private boolean filled;
     private boolean goOnScheduled;
     private boolean runScheduled;
@@ -165,7 +168,20 @@ public final class LiveShell implements LiveStreams {
         return look(LiveCore::topics, List.of());
     }
 
-    /** @param unused the answer as long as nobody has used a topic */
+    @Override
+public Instant lastEarlyDrop() {
+return lastEarlyDrop;
+}
+
+private void noteEarlyDrops() {
+LiveFeed streams = wiring.owner().streamsIfAny();
+if (streams != null && streams.core().droppedEarly() != droppedEarly) {
+droppedEarly = streams.core().droppedEarly();
+lastEarlyDrop = Instant.now();
+}
+}
+
+/** @param unused the answer as long as nobody has used a topic */
     private <T> CompletionStage<T> look(Function<LiveCore, T> question, T unused) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Runnable look = () -> {
@@ -426,7 +442,8 @@ public final class LiveShell implements LiveStreams {
         if (handling || closed) {
             return;
         }
-        wiring.owner().settled();
+        noteEarlyDrops();
+wiring.owner().settled();
         if (leaving) {
             lookAtPublishers();
         }

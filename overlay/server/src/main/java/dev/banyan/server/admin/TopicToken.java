@@ -8,8 +8,9 @@ import dev.banyan.overlay.live.core.TopicFilter;
  * @param name identifies the application; has no dots
  * @param publish the topics to which it may publish
  * @param subscribe the topics that it may read
+ * @param mayBlock whether its subscriptions may make publishers wait
  */
-public record TopicToken(String name, AdminToken secret, List<TopicFilter> publish, List<TopicFilter> subscribe) {
+public record TopicToken(String name, AdminToken secret, List<TopicFilter> publish, List<TopicFilter> subscribe, boolean mayBlock) {
 public TopicToken {
 publish = List.copyOf(publish);
 subscribe = List.copyOf(subscribe);

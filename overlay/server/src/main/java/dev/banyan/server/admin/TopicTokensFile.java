@@ -19,7 +19,7 @@ import java.nio.file.Files;
 final class TopicTokensFile {
 private static final int TOKENS_MAX = 1024;
 private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
-private static final Set<String> KEYS = Set.of("token", "publish", "subscribe");
+private static final Set<String> KEYS = Set.of("token", "publish", "subscribe", "may-block");
 private static final String FORM = "must name a file with entries such as shop { token = \"...\", publish = [\"orders.>\"], subscribe = [\"prices.*\"] }; ";
 
 private TopicTokensFile() {}
@@ -56,7 +56,7 @@ require(KEYS.containsAll(entry.root().keySet()), name + " has an unknown key");
 String secret = entry.hasPath("token") ? entry.getString("token") : "";
 require(ReadTokenFile.isUsable(secret), name + " needs a token of at least " + ReadTokenFile.LENGTH_MIN + " letters, digits or -._~+/; generate one with 'openssl rand -hex 32'");
 require(secrets.add(secret), name + " has the same token as another entry");
-tokens.add(new TopicToken(name, AdminToken.of(secret), patterns(entry, "publish"), patterns(entry, "subscribe")));
+tokens.add(new TopicToken(name, AdminToken.of(secret), patterns(entry, "publish"), patterns(entry, "subscribe"), entry.hasPath("may-block") && entry.getBoolean("may-block")));
 }
 return List.copyOf(tokens);
 }

@@ -38,7 +38,10 @@ final class Archive {
     /** When the newest stream that is no longer offered had arrived here. */
     long forgottenNanos = LiveState.NEVER;
 
-    Archive(LiveState state) {
+    /** How many streams were dropped before their retention ended. */
+long droppedEarly;
+
+Archive(LiveState state) {
         this.state = state;
     }
 
@@ -139,6 +142,9 @@ final class Archive {
         }
         for (StreamState stream = surplus(); stream != null; stream = surplus()) {
             onDrop.accept(stream);
+if (offered.contains(stream) && stream.end > 0) {
+droppedEarly++;
+}
             withdraw(stream);
             discard(stream);
             remove(stream);

@@ -369,7 +369,12 @@ public final class LiveCore {
                 stats());
     }
 
-    /** The bytes that this node's publishers have written so far. */
+    /** Returns how many ended streams were dropped before their retention ended. */
+public long droppedEarly() {
+return state.archive.droppedEarly;
+}
+
+/** The bytes that this node's publishers have written so far. */
     public long publishedBytes() {
         return publishedBytes;
     }

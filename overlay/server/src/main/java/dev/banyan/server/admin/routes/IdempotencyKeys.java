@@ -27,15 +27,17 @@ static final int KEYS_MAX = 100_000;
 
 private record Execution<R>(String fingerprint, CompletableFuture<R> result) {}
 
-private record Expiry(String key, long atNanos) {}
+private record Expiry(TopicAccess sender, String key, long atNanos) {}
 
 private final int limit;
+private final SharedBudget budget;
 private final LongSupplier nanoClock;
 private final Map<String, Execution<R>> executions = new HashMap<>();
 private final Queue<Expiry> expiries = new ArrayDeque<>();
 
 IdempotencyKeys(int limit, LongSupplier nanoClock) {
 this.limit = limit;
+this.budget = new SharedBudget(limit);
 this.nanoClock = nanoClock;
 }
 
@@ -47,10 +49,11 @@ this.nanoClock = nanoClock;
  * @param repeated marks the result that a repetition gets
  * @throws RefusedException if the key belongs to other content, or the table is full
  */
-CompletionStage<R> once(String key, String fingerprint, Supplier<CompletionStage<R>> request, UnaryOperator<R> repeated) {
+CompletionStage<R> once(TopicAccess sender, String sendersKey, String fingerprint, Supplier<CompletionStage<R>> request, UnaryOperator<R> repeated) {
+String key = sender.namespace() + "\n" + sendersKey;
 CompletableFuture<Done> start = new CompletableFuture<>();
-CompletableFuture<R> result = start.thenCompose(started -> request.get()).whenComplete((value, failure) -> finished(key, failure == null));
-Execution<R> first = register(key, new Execution<>(fingerprint, result));
+CompletableFuture<R> result = start.thenCompose(started -> request.get()).whenComplete((value, failure) -> finished(sender, key, failure == null));
+Execution<R> first = register(sender, key, new Execution<>(fingerprint, result));
 if (first == null) {
 start.complete(Done.getInstance());
 return result;
@@ -61,22 +64,31 @@ throw new RefusedException(StatusCodes.UNPROCESSABLE_CONTENT, "this Idempotency-
 return first.result().thenApply(repeated);
 }
 
-private synchronized @Nullable Execution<R> register(String key, Execution<R> execution) {
+private synchronized @Nullable Execution<R> register(TopicAccess sender, String key, Execution<R> execution) {
 long now = nanoClock.getAsLong();
 while (!expiries.isEmpty() && now - expiries.element().atNanos() > 0) {
-executions.remove(expiries.remove().key());
+Expiry expired = expiries.remove();
+executions.remove(expired.key());
+budget.release(expired.sender(), 1);
 }
-if (executions.size() >= limit && !executions.containsKey(key)) {
-throw new RefusedException(StatusCodes.SERVICE_UNAVAILABLE, "the limit of " + limit + " idempotency keys in " + Durations.text(WINDOW) + " is reached; retry later, or publish in batches");
+Execution<R> first = executions.get(key);
+if (first != null) {
+return first;
 }
-return executions.putIfAbsent(key, execution);
+if (!budget.hasRoom(sender, 1)) {
+throw new RefusedException(StatusCodes.SERVICE_UNAVAILABLE, "the limit of " + limit + " idempotency keys in " + Durations.text(WINDOW) + ", or this token's share of it, is reached; retry later, or publish in batches");
+}
+budget.take(sender, 1);
+executions.put(key, execution);
+return null;
 }
 
-private synchronized void finished(String key, boolean executed) {
+private synchronized void finished(TopicAccess sender, String key, boolean executed) {
 if (executed) {
-expiries.add(new Expiry(key, nanoClock.getAsLong() + WINDOW.toNanos()));
+expiries.add(new Expiry(sender, key, nanoClock.getAsLong() + WINDOW.toNanos()));
 } else {
 executions.remove(key);
+budget.release(sender, 1);
 }
 }
 }

@@ -23,11 +23,13 @@ final class PublishQueue {
 record Outcome(List<Receipt> receipts, Optional<Throwable> failure) {}
 
 private static final class Batch {
+final TopicAccess sender;
 final List<PostedMessage> messages;
 final List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
 final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
-Batch(List<PostedMessage> messages) {
+Batch(TopicAccess sender, List<PostedMessage> messages) {
+this.sender = sender;
 this.messages = messages;
 }
 }
@@ -53,8 +55,8 @@ this.callbacks = callbacks;
 }
 
 /** Publishes one or more messages with consecutive numbers. The stage fails only if none of them was published. */
-synchronized CompletionStage<Outcome> add(List<PostedMessage> messages) {
-Batch batch = new Batch(messages);
+synchronized CompletionStage<Outcome> add(TopicAccess sender, List<PostedMessage> messages) {
+Batch batch = new Batch(sender, messages);
 waiting.add(batch);
 pump();
 return batch.outcome;
@@ -63,6 +65,12 @@ return batch.outcome;
 private void pump() {
 while (!waiting.isEmpty()) {
 Batch batch = waiting.element();
+Optional<RefusedException> refusal = batch.sender.refusal();
+if (refusal.isPresent() && batch.receipts.isEmpty()) {
+waiting.remove();
+callbacks.execute(() -> batch.outcome.completeExceptionally(refusal.get()));
+continue;
+}
 PostedMessage message = batch.messages.get(batch.receipts.size());
 int bytes = message.bytes() + overheadBytes;
 if (unacknowledgedBytes > 0 && unacknowledgedBytes + bytes > bufferBytes) {

@@ -63,8 +63,8 @@ private final AdminSettings settings;
 private final AdminBackend backend;
 private final OpenStreams streams;
 private final TopicGateway gateway;
-private int requests;
-private long bodyBytes;
+private final SharedBudget requests = new SharedBudget(REQUESTS_MAX);
+private final SharedBudget bodyBytes = new SharedBudget(BODY_BYTES_MAX);
 
 PublishRoutes(ActorSystem<?> system, AdminSettings settings, AdminBackend backend, OpenStreams streams, TopicGateway gateway) {
 this.system = system;
@@ -87,12 +87,12 @@ if (bytes > max) {
 throw tooLarge();
 }
 return withoutRequestTimeout(() -> {
-admit(bytes);
+admit(access, bytes);
 CompletionStage<HttpResponse> response = CompletableFuture.completedFuture(request.entity())
 .thenCompose(entity -> entity.withSizeLimit(max).toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system))
 .exceptionallyCompose(failure -> CompletableFuture.failedStage(ErrorResponses.cause(failure) instanceof EntityStreamSizeException ? tooLarge() : failure))
 .thenComposeAsync(body -> publishOnce(request, access, target, batch, body.getData()), system.executionContext())
-.whenComplete((done, failure) -> release(bytes));
+.whenComplete((done, failure) -> release(access, bytes));
 hold.accept(response);
 return onSuccess(response, this::complete);
 });
@@ -100,10 +100,10 @@ return onSuccess(response, this::complete);
 
 private CompletionStage<HttpResponse> publishOnce(HttpRequest request, TopicAccess access, PublishTarget target, boolean batch, ByteString body) {
 List<PostedMessage> messages = batch ? PostedMessage.batch(request, body) : PostedMessage.single(request, body);
-if (messages.stream().anyMatch(message -> message.bytes() > backend.messageBytesMax())) {
+if (messages.stream().mapToLong(PostedMessage::bytes).sum() > backend.messageBytesMax()) {
 throw tooLarge();
 }
-Supplier<CompletionStage<HttpResponse>> publish = () -> gateway.publishers.publish(target, messages).thenApply(outcome -> response(outcome, target));
+Supplier<CompletionStage<HttpResponse>> publish = () -> gateway.publishers.publish(access, target, messages).thenApply(outcome -> response(outcome, target));
 String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
 if (key == null) {
 return publish.get();
@@ -114,7 +114,7 @@ throw new BadRequestException("an Idempotency-Key must have 1 to " + KEY_LENGTH_
 MessageDigest digest = Sha256.create();
 digest.update(Responses.bytes(List.of(target.toString(), batch, PostedMessage.headersOf(request).toString())));
 body.getByteBuffers().forEach(digest::update);
-return gateway.keys.once(access.namespace() + "\n" + key, Base64.getEncoder().encodeToString(digest.digest()), publish, first -> first.addHeader(RawHeader.create("Idempotent-Replayed", "true")));
+return gateway.keys.once(access, key, Base64.getEncoder().encodeToString(digest.digest()), publish, first -> first.addHeader(RawHeader.create("Idempotent-Replayed", "true")));
 }
 
 private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target) {
@@ -123,21 +123,21 @@ return outcome.failure()
 .orElseGet(() -> Responses.json(StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies())));
 }
 
-private synchronized void admit(long bytes) {
-if (requests >= REQUESTS_MAX || (requests > 0 && bodyBytes + bytes > BODY_BYTES_MAX)) {
-throw new RefusedException(StatusCodes.SERVICE_UNAVAILABLE, "nothing was published, because " + requests + " requests with " + bodyBytes + " bytes are in progress; retry later");
+private synchronized void admit(TopicAccess access, long bytes) {
+if (!requests.hasRoom(access, 1) || !bodyBytes.hasRoom(access, bytes)) {
+throw new RefusedException(StatusCodes.SERVICE_UNAVAILABLE, "nothing was published, because the limit of " + REQUESTS_MAX + " requests or " + BODY_BYTES_MAX + " bytes in progress, or this token's share of it, is reached; retry later");
 }
-requests++;
-bodyBytes += bytes;
+requests.take(access, 1);
+bodyBytes.take(access, bytes);
 }
 
-private synchronized void release(long bytes) {
-requests--;
-bodyBytes -= bytes;
+private synchronized void release(TopicAccess access, long bytes) {
+requests.release(access, 1);
+bodyBytes.release(access, bytes);
 }
 
 private RefusedException tooLarge() {
-return new RefusedException(StatusCodes.PAYLOAD_TOO_LARGE, "the body, or a message with its headers, exceeds " + backend.messageBytesMax() + " bytes, a quarter of banyan.live.window; split it, or send it as a file");
+return new RefusedException(StatusCodes.PAYLOAD_TOO_LARGE, "the body, or the sum of its messages with their headers, exceeds " + backend.messageBytesMax() + " bytes, a quarter of banyan.live.window; split it, or send it as a file");
 }
 
 /** Publishes each binary message of a WebSocket until the end marker. */

@@ -16,7 +16,7 @@ import java.time.temporal.ChronoUnit;
 
 /**
  * The position of a subscriber, which it holds as the ID of its last event. The node stores nothing, so an ID is valid on every node and after a restart. Where
- * the ID cannot be exact, messages are repeated rather than skipped. Not thread-safe; has no clock.
+ * the ID cannot be exact, messages are repeated, or an interruption is reported. Not thread-safe; has no clock.
  */
 final class ResumePoint {
 private static final String VERSION = "1";
@@ -78,7 +78,11 @@ return String.join(".", VERSION, digits(run), digits(startMicros), digits(opened
 
 /** Returns the options that continue from here. A message can arrive late by as much as the retention, so forgotten publishers are repeated for that long. */
 ListenOptions options(Duration retention) {
-return ListenOptions.after(positions.processed(), positions.isIncomplete() ? later(start, caughtUp.minus(retention).minus(LATE)) : start);
+return ListenOptions.after(positions.processed(), resumedStart(retention));
+}
+
+private Instant resumedStart(Duration retention) {
+return positions.isIncomplete() ? later(start, caughtUp.minus(retention).minus(LATE)) : start;
 }
 
 /**
@@ -88,7 +92,8 @@ return ListenOptions.after(positions.processed(), positions.isIncomplete() ? lat
  */
 boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
 Instant informed = later(opened, caughtUp);
-boolean interrupted = run != currentRun || !lastInterruption.isBefore(informed) || informed.plus(retention.dividedBy(2)).isBefore(now);
+// A pending replay looks like an idle topic, so a later start can pass over unread stored messages.
+boolean interrupted = resumedStart(retention).isAfter(start) || run != currentRun || !lastInterruption.isBefore(informed) || informed.plus(retention.dividedBy(2)).isBefore(now);
 if (interrupted) {
 run = currentRun;
 opened = now;

@@ -56,10 +56,10 @@ this.backend = backend;
 }
 
 /** Waits for the required subscribers, and then continues as {@link PublishQueue#add}. */
-CompletionStage<PublishQueue.Outcome> publish(PublishTarget target, List<PostedMessage> messages) {
+CompletionStage<PublishQueue.Outcome> publish(TopicAccess access, PublishTarget target, List<PostedMessage> messages) {
 Shared shared = acquire(target);
-return shared.publisher.awaitSubscribers(target.minMembers(), target.options().timeout().orElse(backend.topicSettings().receiptTimeout()))
-.thenCompose(subscribed -> shared.queue.add(messages))
+return access.unlessRevoked(shared.publisher.awaitSubscribers(target.minMembers(), target.options().timeout().orElse(backend.topicSettings().receiptTimeout())))
+.thenCompose(subscribed -> shared.queue.add(access, messages))
 .whenComplete((outcome, failure) -> release(target, shared, failure != null || outcome.failure().isPresent()));
 }
 

@@ -100,6 +100,9 @@ return end ? onSuccess(session.end(), ended -> done) : done;
 private static ListenOptions options(TopicAccess access, QueryParameters query) {
 ListenOptions options = query.parsed("from", StartPositions.FORMS, text -> StartPositions.parse(text, Instant.now())).orElseGet(ListenOptions::latest)
 .withSlowPolicy(SlowPolicy.valueOf(query.choice("slow", "demote", "block", "disconnect").toUpperCase(Locale.ROOT)));
+if (options.basic().slowPolicy() == SlowPolicy.BLOCK) {
+access.checkBlock();
+}
 try {
 // The name must be valid without its prefix too.
 return query.text(DURABLE).map(name -> options.withDurableName(name).withDurableName(access.namespace() + name)).orElse(options);

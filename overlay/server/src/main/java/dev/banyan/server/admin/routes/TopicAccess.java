@@ -1,5 +1,10 @@
 package dev.banyan.server.admin.routes;
 
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import dev.banyan.server.admin.TopicToken;
 import org.jspecify.annotations.Nullable;
 import org.apache.pekko.stream.javadsl.Flow;
@@ -15,6 +20,11 @@ static final TopicAccess ADMIN = new TopicAccess(null);
 
 private final @Nullable TopicToken token;
 private final SharedKillSwitch revocation = KillSwitches.shared("topic-token");
+
+/** One for each waiting request, which {@link PublishRoutes} bounds. */
+private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
+
+private volatile boolean revoked;
 
 TopicAccess(@Nullable TopicToken token) {
 this.token = token;
@@ -47,12 +57,33 @@ throw forbidden("subscribe", pattern.text(), token.subscribe());
 }
 }
 
+void checkBlock() {
+if (token != null && !token.mayBlock()) {
+throw new RefusedException(StatusCodes.FORBIDDEN, "slow=block makes publishers wait, so it requires 'may-block = true' in this token's entry in banyan.admin.topic-tokens-file");
+}
+}
+
+/** Returns the failure of a request that has not begun to publish; empty while the token is valid. */
+Optional<RefusedException> refusal() {
+return revoked ? Optional.of(new RefusedException(StatusCodes.FORBIDDEN, "nothing was published, because the token was revoked or changed")) : Optional.empty();
+}
+
+/** Fails a wait when the token is revoked. */
+<T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
+CompletableFuture<T> wait = stage.toCompletableFuture().copy();
+waits.add(wait);
+refusal().ifPresent(wait::completeExceptionally);
+return wait.whenComplete((value, failure) -> waits.remove(wait));
+}
+
 /** Fails a stream when the token is revoked. */
 <T> Flow<T, T, SharedKillSwitch> untilRevoked() {
 return Flow.fromGraph(revocation.<T>flow());
 }
 
 void revoke() {
+revoked = true;
+waits.forEach(wait -> refusal().ifPresent(wait::completeExceptionally));
 revocation.abort(new OverlayException("the token was revoked or changed"));
 }
 

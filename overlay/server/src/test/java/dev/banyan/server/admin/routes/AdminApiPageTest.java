@@ -44,7 +44,7 @@ private static final HttpClient CLIENT = HttpClient.newHttpClient();
                 AdminNode.REQUEST_LIMIT,
                 AdminNode.TIMEOUT,
                 AdminNode.STREAM_LIMIT,
-                Optional.of(AdminToken.of(READ_TOKEN)), 10, List.of(new TopicToken("shop", AdminToken.of(TOPIC_TOKEN), ALL, ALL))));
+                Optional.of(AdminToken.of(READ_TOKEN)), 10, List.of(new TopicToken("shop", AdminToken.of(TOPIC_TOKEN), ALL, ALL, false))));
     }
 
     @AfterAll

@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import java.util.Collections;
 import dev.banyan.server.cli.messaging.SubscribeCommand;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.cli.Console;
@@ -37,7 +38,7 @@ class HttpTopicsTest {
 private static final String SHOP = "shop0123456789abcdef";
 private static final String OTHER = "other0123456789abcdef";
 private static final String TOKENS = """
-        shop { token = %s, publish = ["t.>", "d.>"], subscribe = ["t.>", "d.>"] }
+        shop { token = %s, may-block = true, publish = ["t.>", "d.>"], subscribe = ["t.>", "d.>"] }
         other { token = %s, publish = ["t.*"], subscribe = ["d.*"] }
         """.formatted(SHOP, OTHER);
 private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -111,6 +112,7 @@ post(400, request("t.invalid/messages?" + query), "m");
 }
 post(409, request("t.invalid/messages?to=nobody"), "m");
 post(413, request("t.invalid/messages"), "x".repeat(4 << 20));
+post(413, request("t.invalid/batch").header("Banyan-Header-Padding", "x".repeat(500)), "{\"messages\":[" + String.join(",", Collections.nCopies(10_000, "{\"value\":\"\"}")) + "]}");
 
 assertThat(post(200, request("t.invalid/messages"), "").path("number").asInt()).isEqualTo(1);
 }
@@ -257,6 +259,7 @@ node.run(ExitCode.FAILED, "publish d.copies m --ack stored --copies 2 --timeout 
 void aTokenIsLimitedToItsPatterns() throws Exception {
 post(403, request(node, OTHER, "d.a/messages"), "m");
 post(403, request(node, OTHER, "t.a.b/batch"), "{}");
+assertThat(status(request(node, OTHER, "d.a/messages?slow=block"))).isEqualTo(403);
 assertThat(status(request(node, OTHER, "t.a/messages"))).isEqualTo(403);
 assertThat(status(request(node, OTHER, "d.%3E/messages?pattern=true"))).isEqualTo(403);
 assertThat(status(request(node, OTHER, "d.*/messages?pattern=true"))).isEqualTo(200);
@@ -296,6 +299,22 @@ assertThat(reader.nextValue()).isEqualTo("m");
 } finally {
 for (EventReader reader : readers) {
 reader.close();
+}
+}
+}
+
+@Test
+void publishersThatWereDroppedWhileAClientWasAwayAreAnInterruption() throws Exception {
+try (TopicNode small = new TopicNode(directory, "small", "live.tombstone-limit = 2")) {
+String id;
+try (EventReader reader = ready(request(small, SHOP, "t.dropped/messages"))) {
+id = reader.lastId;
+}
+for (int i = 0; i < 6; i++) {
+small.run(ExitCode.OK, "publish t.dropped m --ack all");
+}
+try (EventReader reader = new EventReader(CLIENT, request(small, SHOP, "t.dropped/messages").header("Last-Event-ID", id))) {
+assertThat(reader.next("gap").toString()).contains("INTERRUPTED");
 }
 }
 }

@@ -12,7 +12,7 @@ private final AtomicLong now = new AtomicLong();
 private final IdempotencyKeys<String> keys = new IdempotencyKeys<>(2, now::get);
 
 private CompletionStage<String> request(String key, CompletionStage<String> result) {
-return keys.once(key, "content", () -> result, first -> first + " again");
+return keys.once(TopicAccess.ADMIN, key, "content", () -> result, first -> first + " again");
 }
 
 private CompletionStage<String> request(String key, String result) {

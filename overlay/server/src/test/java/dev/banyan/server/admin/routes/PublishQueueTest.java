@@ -32,8 +32,8 @@ callbacks.remove().run();
 
 @Test
 void aFailureEndsItsBatchAndLeavesTheWaitingOnesUnpublished() {
-CompletionStage<PublishQueue.Outcome> begun = queue.add(List.of(MESSAGE, MESSAGE, MESSAGE));
-CompletionStage<PublishQueue.Outcome> waiting = queue.add(List.of(MESSAGE));
+CompletionStage<PublishQueue.Outcome> begun = queue.add(TopicAccess.ADMIN, List.of(MESSAGE, MESSAGE, MESSAGE));
+CompletionStage<PublishQueue.Outcome> waiting = queue.add(TopicAccess.ADMIN, List.of(MESSAGE));
 assertThat(published).hasSize(1);
 
 Receipt receipt = new Receipt("t", FakeBackend.PUBLISHER, 1, Ack.ALL, 1, List.of(), false);

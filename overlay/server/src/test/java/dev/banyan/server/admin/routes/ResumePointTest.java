@@ -98,4 +98,14 @@ void anInterruptionWhileTheSubscriberWasAwayIsReportedOnce() {
 assertThat(point.resume(RUN, START.plusSeconds(9), RETENTION, START.plusSeconds(5))).isTrue();
 assertThat(parsed().resume(RUN, START.plusSeconds(10), RETENTION, START.plusSeconds(5))).isFalse();
 }
+
+@Test
+void aStartThatMovedDuringAPendingReplayIsAnInterruption() {
+Instant now = START.plusSeconds(1000);
+point.ready(now);
+IntStream.rangeClosed(1, 100).forEach(i -> deliver(new PublisherId("node-" + i, 5, i), 1, START, now));
+point.tick(now.plusSeconds(5));
+
+assertThat(parsed().resume(RUN, now.plusSeconds(6), RETENTION, Instant.EPOCH)).isTrue();
+}
 }
