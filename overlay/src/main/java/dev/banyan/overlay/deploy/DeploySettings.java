@@ -40,7 +40,8 @@ public record DeploySettings(
         return new DeploySettings(
                 from.stream().map(CertificateNames::normalized).toList(),
                 commands,
-                receive.durationBetween(Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
+                receive.durationBetween(
+                        Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
                 receive.intBetween(1, 100, "health-threshold", 3));
     }
 

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.enrol;
 
-import java.time.Duration;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
@@ -15,6 +14,7 @@ import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
@@ -54,7 +54,9 @@ public final class Enrolment {
         Optional<SecuritySettings.Files> files =
                 SecuritySettings.from(node.section("security")).credentials();
         Optional<IdentityDirectory> identity = identity(node);
-        if (files.isPresent() && identity.isPresent() && expiresWithin(START_TIME, files.get().certificate())) {
+        if (files.isPresent()
+                && identity.isPresent()
+                && expiresWithin(START_TIME, files.get().certificate())) {
             renew(node, identity.get(), files.get(), join);
         }
         return completed;
@@ -197,7 +199,9 @@ public final class Enrolment {
         try {
             return PemFile.readCertificates(certificate).stream()
                     .anyMatch(one -> one.getBasicConstraints() < 0
-                            && one.getNotAfter().toInstant().isBefore(Instant.now().plus(time)));
+                            && one.getNotAfter()
+                                    .toInstant()
+                                    .isBefore(Instant.now().plus(time)));
         } catch (IOException e) {
             return false;
         }

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.hook;
 
-import java.util.stream.Stream;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,6 +10,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Checks that the hooks and the health check are executable, without starting them. */
 public final class HookProgram {
@@ -26,10 +26,11 @@ public final class HookProgram {
      * @param receive the section {@code banyan.receive}, whose key the error names
      */
     public static void check(Section receive) {
-        Stream.concat(Stream.of("hook", "health-check"), HookSettings.LIFECYCLE_HOOKS.stream()).forEach(key -> check(receive, key, HookSettings.command(receive, key)));
-}
+        Stream.concat(Stream.of("hook", "health-check"), HookSettings.LIFECYCLE_HOOKS.stream())
+                .forEach(key -> check(receive, key, HookSettings.command(receive, key)));
+    }
 
-private static void check(Section receive, String key, List<String> command) {
+    private static void check(Section receive, String key, List<String> command) {
         if (!command.isEmpty()) {
             String name = command.get(0);
             whyNot(name).ifPresent(why -> {

@@ -1,11 +1,11 @@
 package dev.banyan.server.issuer;
 
-import dev.banyan.overlay.enrol.Enrolment;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.EnrolException;
 import dev.banyan.overlay.enrol.EnrolResponse;
+import dev.banyan.overlay.enrol.Enrolment;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.IssuerLocation;
@@ -193,7 +193,10 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                 SecuritySettings.from(banyan.section("security")).credentials().orElse(null);
         if (directory == null
                 || files == null
-                || !Expiry.of(banyan.section("security")).orElseThrow().at().isBefore(Instant.now().plus(Enrolment.START_TIME))) {
+                || !Expiry.of(banyan.section("security"))
+                        .orElseThrow()
+                        .at()
+                        .isBefore(Instant.now().plus(Enrolment.START_TIME))) {
             return;
         }
         try {
