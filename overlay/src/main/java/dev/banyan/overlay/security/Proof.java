@@ -43,7 +43,7 @@ public final class Proof {
         return chain;
     }
 
-    /** Whether the signer's key has signed the statement, whoever has certified that key. */
+    /** Whether the signer's key has signed the statement, regardless of its CA. */
     public boolean signs(byte[] statement) {
         return Signer.verifies(signer().getPublicKey(), statement, signature);
     }

@@ -349,7 +349,7 @@ final class DeploymentModel {
         Objects.requireNonNull(rollouts.get(id)).migrated = true;
     }
 
-    /** What is still wrong, once all faults and rollouts have ended. */
+    /** The violations that remain after all faults and rollouts have ended. */
     List<String> unsettled() {
         List<String> faults = new ArrayList<>();
         for (Environment environment : environments.values()) {

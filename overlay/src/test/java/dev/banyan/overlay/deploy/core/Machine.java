@@ -3,7 +3,7 @@ package dev.banyan.overlay.deploy.core;
 import java.util.List;
 
 /**
- * What really happens on a simulated member, whatever its node reports. It uses no type of the product.
+ * The real state of a simulated member, whatever its node reports. It uses no type of the product.
  *
  * <p>The beginning of a version's name gives its behaviour: {@code bad} fails at once, {@code late} crashes 20 s after each start, {@code hang} has a
  * hook that hangs, and {@code stuck} hangs in the hook after the health gate. Versions that differ only after a {@code +} have the same bytes.
