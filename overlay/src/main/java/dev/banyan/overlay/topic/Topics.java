@@ -57,7 +57,7 @@ this.group = group;
 
     /** Call before the node leaves. The result completes when it has left and the listeners have handled all that it had received. */
 public CompletableFuture<?> finishListeners() {
-return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.stopping().stream()).toArray(CompletableFuture<?>[]::new)).handle((done, failure) -> done);
+return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.stopping().stream()).toArray(CompletableFuture<?>[]::new)).handle((done, failure) -> failure == null);
 }
 
 /** What the topics of the group take at this node. */
