@@ -53,7 +53,7 @@ public final class Driver {
     private final Set<String> switched = new TreeSet<>();
 
     /** The members whose health has been undecided since the next step became due. Void after a survey at which it was not due. */
-    private Set<String> awaited = Set.of();
+    private Set<String> awaited = new TreeSet<>();
 
     private long awaitedStep;
     private long steps;
