@@ -50,7 +50,6 @@ public final class HelpText implements IHelpSectionRenderer {
                 .collect(Collectors.joining(" "));
         lines.addAll(usage(root.synopsis().replace("[OPTIONS]", options)));
         lines.addAll(Wrapping.paragraph(root.summary(), width));
-        lines.add("");
         int termWidth = termWidth(index(root.subcommands()));
         for (CommandGroup group : groups) {
             lines.add(heading(group.heading()));
