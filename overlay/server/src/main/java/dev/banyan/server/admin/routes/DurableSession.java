@@ -29,6 +29,7 @@ private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
 private final String topic;
 private Consumer<Delivery<?>> processed = delivery -> {};
 private CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.getInstance());
+private CompletionStage<Done> outcome = ended;
 private long sent;
 
 DurableSession(String topic) {
@@ -46,7 +47,8 @@ return events.mapAsync(1, this::number).via(killSwitch.<SubscriptionEvent>flow()
 
 private synchronized Subscription started(Subscription subscription) {
 processed = subscription::acknowledge;
-subscription.ended().whenComplete((done, failure) -> ended.complete(Done.getInstance()));
+outcome = subscription.ended();
+outcome.whenComplete((done, failure) -> ended.complete(Done.getInstance()));
 return subscription;
 }
 
@@ -80,10 +82,11 @@ CompletionStage<Done> ended() {
 return ended;
 }
 
-/** Ends the session. Completes when its name is free and its position is saved. */
-CompletionStage<Done> end() {
+/** Ends the session. Completes when its name is free and its position is saved, and fails if it cannot be saved. */
+synchronized CompletionStage<Done> end() {
 killSwitch.shutdown();
-return ended;
+CompletionStage<Done> result = outcome;
+return ended.thenCompose(free -> result);
 }
 
 /** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */

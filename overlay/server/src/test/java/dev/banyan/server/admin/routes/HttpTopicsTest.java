@@ -212,6 +212,23 @@ post(409, request("d.http/ack?durable=billing"), two);
 }
 
 @Test
+void theLastAcknowledgementFailsIfThePositionCannotBeSaved() throws Exception {
+post(200, request("d.unsaved/messages?ack=stored"), "1");
+try (EventReader reader = new EventReader(CLIENT, request("d.unsaved/messages?durable=unsaved&from=earliest")); Stream<Path> files = Files.walk(directory)) {
+String last = "{\"end\":true,\"ack\":" + reader.next("message").path("ack") + "}";
+Path names = files.filter(file -> file.endsWith("subscribers")).findFirst().orElseThrow();
+Path aside = Files.move(names, names.resolveSibling("aside"));
+Files.createFile(names);
+try {
+assertThat(post(409, request("d.unsaved/ack?durable=unsaved"), last).toString()).contains("cannot");
+} finally {
+Files.delete(names);
+Files.move(aside, names);
+}
+}
+}
+
+@Test
 void theCommandContinuesAfterTheLastMessageThatItWroteOut() {
 post(200, request("d.command/batch?ack=stored"), IntStream.rangeClosed(1, 5002).mapToObj(i -> "{\"value\":\"" + i + "\"}").collect(Collectors.joining(",", "{\"messages\":[", "]}")));
 assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --from earliest --count 5000").out()).hasLineCount(5000).endsWith("\n5000\n");
