@@ -1,5 +1,7 @@
 package dev.banyan.overlay.state;
 
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
@@ -219,9 +221,14 @@ public final class QueryService {
      */
     public CompletionStage<?> poll(
             String topic, Duration atMost, Optional<String> to, Consumer<StateMessage.Answer> listener) {
-        List<String> names = to.stream().toList();
+        return poll(topic, bytesMax -> new byte[0], atMost, to, listener);
+}
+
+/** As {@link #poll(String, Duration, Optional, Consumer)}, with content of at most the given number of bytes. */
+public CompletionStage<?> poll(String topic, IntFunction<byte[]> content, Duration atMost, Optional<String> to, Consumer<StateMessage.Answer> listener) {
+List<String> names = to.stream().toList();
         return send(
-                new StateMessage.Asked(newId(), topic, new Value(new byte[0]), atMost.toMillis(), names),
+                new StateMessage.Asked(newId(), topic, new Value(content.apply(questionBytesMax)), atMost.toMillis(), names),
                 names.isEmpty() ? group.members() : names,
                 listener);
     }
@@ -232,7 +239,12 @@ public final class QueryService {
      * @param response is called on the event loop and must not block; its result must fit into a message on a tree link
      */
     public void respond(String topic, Supplier<CompletableFuture<byte[]>> response) {
-        answer(topic, question -> response.get().thenApply(bytes -> Optional.of(new Value(bytes))));
+        respondTo(topic, content -> response.get());
+}
+
+/** As {@link #respond}, for a query with content. */
+public void respondTo(String topic, Function<byte[], CompletableFuture<byte[]>> response) {
+answer(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
     }
 
     private static long newId() {

@@ -90,7 +90,15 @@ this.self = advertises ? Optional.of(new KnownStore(wiring.node(), store == null
 this.calls = new StoreCalls(host, catalog, address, store);
 this.context = new StoreContext(host, catalog, calls, wiring.awaitsContact(), this::startTicks);
 this.survey = new DurableSurvey(context, names, store, queries, wiring.responseBytesMax());
-queries.respond(QUERY, () -> CompletableFuture.supplyAsync(() -> catalog.export(wiring.responseBytesMax()), host.loop()));
+// A child's list can be stale, so only a node that has just started without one takes it.
+boolean blank = catalog.all().isEmpty();
+long startedNanos = host.nanos();
+queries.respondTo(QUERY, childStores -> CompletableFuture.supplyAsync(() -> {
+if (blank && childStores.length > 0 && !host.hasElapsed(settings.storeWait(), startedNanos)) {
+learn("a child", childStores);
+}
+return catalog.export(wiring.responseBytesMax());
+}, host.loop()));
 catalog.online(self.stream().toList());
 }
 
@@ -128,23 +136,27 @@ return Done.getInstance();
 });
 }
 
-/** Asks a new parent for the stores that it knows, including offline ones. The result never fails. */
+/** Exchanges the known stores, including offline ones, with a new parent. The result never fails. */
 public CompletionStage<Boolean> discover(String parent) {
 CompletableFuture<Boolean> answered = new CompletableFuture<>();
 try {
-queries.poll(QUERY, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> host.loop().execute(() -> {
-try {
-catalog.learn(answer.value().map(value -> value.bytes()).orElse(new byte[0]));
-} catch (IOException e) {
-LOG.warn("ignoring the storing nodes that {} knows: {}", parent, e.toString());
-}
-storesChanged();
+queries.poll(QUERY, catalog::export, DISCOVERY_TIMEOUT, Optional.of(parent), answer -> host.loop().execute(() -> {
+learn(parent, answer.value().map(value -> value.bytes()).orElse(new byte[0]));
 answered.complete(true);
 })).thenRunAsync(() -> answered.complete(false), host.loop());
 } catch (OverlayException left) {
 answered.complete(false);
 }
 return answered;
+}
+
+private void learn(String from, byte[] stores) {
+try {
+catalog.learn(stores);
+} catch (IOException e) {
+LOG.warn("ignoring the storing nodes that {} knows: {}", from, e.toString());
+}
+storesChanged();
 }
 
 private void storesChanged() {

@@ -189,7 +189,7 @@ sql.script("PRAGMA incremental_vacuum(" + FREE_PAGES_MAX + "); PRAGMA wal_checkp
 return old.size() == ROWS_MAX;
 }
 
-StoreMessage.Page list(StoreMessage.ListStreams request) throws SQLException {
+StoreMessage.Page list(StoreMessage.ListStreams request, long epoch) throws SQLException {
 List<TopicFilter> patterns = request.keys().stream().flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key))).toList();
 
 List<StreamRow> rows = sql.query("SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?", StreamRow::read, request.afterRevision(), ROWS_MAX);
@@ -208,7 +208,7 @@ listed.add(inline ? summary.with(chunks(row.id(), 1, summary.last())) : summary)
 bytes += inline ? row.bytes() : 0;
 }
 }
-return new StoreMessage.Page(listed, revision, rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES, counter("forgotten-revision"), counter("forgotten-micros"));
+return new StoreMessage.Page(listed, revision, rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES, counter("forgotten-revision"), counter("forgotten-micros"), epoch);
 }
 
 StoreMessage.Content read(StoreMessage.Read request) throws SQLException {

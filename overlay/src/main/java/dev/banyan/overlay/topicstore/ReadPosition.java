@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
+import java.util.HashMap;
 import java.util.Set;
 import java.util.Collection;
 import java.util.stream.Collectors;
@@ -27,8 +28,9 @@ private static final int CURSORS_MAX = 1024;
  * The progress of listing one store.
  *
  * @param forgotten the {@link StoreMessage.Page#forgottenRevision} that has been accounted for
+ * @param epoch the {@link StoreMessage.Page#epoch} at the last {@link ReadPosition#confirmEpochs}; 0 before that
  */
-record StoreCursor(long store, long revision,  long forgotten) {}
+record StoreCursor(long store, long revision,  long forgotten, long epoch) {}
 
 record SavedBookmark(StreamKey stream, long done, long known, boolean closed, boolean early) {}
 
@@ -48,6 +50,9 @@ boolean dirty;
 
 private final Map<PublisherId, Long> starts;
 private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
+/** The latest epochs of the stores that have a cursor. */
+private final Map<Long, Long> epochs = new HashMap<>();
+
 private final Map<PublisherId, Bookmark> bookmarks = new LinkedHashMap<>();
 private final FinishedPublishers finished = new FinishedPublishers();
 
@@ -115,7 +120,7 @@ return bookmark;
 }
 
 private StoreCursor cursor(long store) {
-return cursors.getOrDefault(store, new StoreCursor(store, 0, 0));
+return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, 0));
 }
 
 StoreMessage.ListStreams nextPage(long store, boolean withContent) {
@@ -125,24 +130,36 @@ return new StoreMessage.ListStreams(List.of(key), cursor(store).revision(), sinc
 /** Moves past a page, and returns whether the store has forgotten streams that this subscription may have wanted. */
 boolean advance(long store, StoreMessage.Page page) {
 StoreCursor before = cursor(store);
-StoreCursor after = new StoreCursor(store, page.revision(),  page.forgottenRevision());
+StoreCursor after = new StoreCursor(store, page.revision(),  page.forgottenRevision(), before.epoch());
+epochs.put(store, page.epoch());
 dirty |= !after.equals(before);
 cursors.remove(store);
 cursors.put(store, after);
 if (cursors.size() > CURSORS_MAX) {
 cursors.remove(cursors.keySet().iterator().next());
+epochs.keySet().retainAll(cursors.keySet());
 }
 return page.forgottenRevision() > Math.max(before.revision(), before.forgotten()) && page.forgottenMicros() >= sinceMicros;
 }
 
-/** The IDs of the stores that have a cursor. */
-Set<Long> stores() {
-return Set.copyOf(cursors.keySet());
+/** Whether a store has recorded without an interruption from the last {@link #confirmEpochs} until it was last listed. */
+boolean isContinuous(long store) {
+return epochs.getOrDefault(store, -1L) == cursor(store).epoch();
+}
+
+/** Records that earlier interruptions of the stores no longer matter, because all that may be missing has been listed or reported. */
+void confirmEpochs() {
+epochs.forEach((store, epoch) -> {
+StoreCursor before = cursor(store);
+dirty |= before.epoch() != epoch;
+cursors.put(store, new StoreCursor(store, before.revision(), before.forgotten(), epoch));
+});
 }
 
 /** Drops the cursors of stores that were erased, retired or forgotten, and returns whether there were any. */
 boolean forgetStoresExcept(List<KnownStore> stores) {
 boolean changed = cursors.keySet().retainAll(stores.stream().map(KnownStore::id).collect(Collectors.toSet()));
+epochs.keySet().retainAll(cursors.keySet());
 dirty |= changed;
 return changed;
 }

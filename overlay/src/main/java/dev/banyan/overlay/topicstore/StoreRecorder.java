@@ -68,7 +68,13 @@ store.write(List.of(StoreUpdate.reached(stream, last, closed)), synced -> {});
 }
 
 @Override
+public void interrupted() {
+store.interrupted();
+}
+
+@Override
 public void closed(String reason, boolean failure) {
+store.interrupted();
 feed = null;
 if (failure && !reason.equals(lastFailure)) {
 lastFailure = reason;

@@ -55,9 +55,6 @@ private boolean noticeDeferred;
 
 private long unacknowledgedNotices;
 
-/** The stores that had a cursor at the start, or after the last complete pass. */
-private Set<Long> earlierStores;
-
 private boolean reading;
 private boolean cancelled;
 
@@ -67,7 +64,7 @@ this.context = context;
 this.position = position;
 this.request = request;
 this.start = start;
-this.earlierStores = position.stores();
+
 this.advanced = advanced;
 this.output = new MergedStream.Output(request.listener(), position.sinceMicros, request.options().durableName().isEmpty());
 this.listing = new StoreListing(context, position, true, this);
@@ -225,24 +222,31 @@ if (complete || allListed) {
 reportLostStores();
 }
 if (noticeDeferred) {
-if (!isFullyStored() || (!replaying && !unlisted.stream().allMatch(context.catalog::isAwaited))) {
+boolean unrecoverable = unlisted.isEmpty() ? !isCovered() : !replaying && !unlisted.stream().allMatch(context.catalog::isAwaited);
+if (!isFullyStored() || unrecoverable) {
 notifyInterruption();
 } else if (unlisted.isEmpty()) {
 noticeDeferred = false;
 }
 }
+if (complete && !noticeDeferred) {
+position.confirmEpochs();
+}
+}
 
+/** Whether some store has recorded all the topics, without an interruption, since the last complete pass. */
+private boolean isCovered() {
+return context.catalog.of(position.key).stream().anyMatch(store -> store.online() && position.isContinuous(store.id()) && store.storesAllOf(position.key));
 }
 
 /** A store that is gone is a loss, unless another one has stored the same topics all along. */
 private void reportLostStores() {
 List<KnownStore> stores = context.catalog.of(position.key);
-boolean covered = stores.stream().anyMatch(store -> store.online() && earlierStores.contains(store.id()) && store.storesAllOf(position.key));
 // After its replay, a subscription without a name reports each lapse of live delivery itself.
-if (position.forgetStoresExcept(stores) && !covered && (replaying || !output.acknowledges)) {
+if (position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges)) {
 notifyInterruption();
 }
-earlierStores = position.stores();
+
 }
 
 /** As for live streams, a start number does not apply to an open publisher that has not reached it. */

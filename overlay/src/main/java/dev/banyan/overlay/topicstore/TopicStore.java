@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
 
 private volatile String failure = "";
 private volatile boolean closed;
+private volatile long epoch = newEpoch();
 private int requestCount;
 private boolean maintaining;
 private long maintainedNanos;
@@ -74,6 +76,15 @@ throw new OverlayException("cannot open the store for banyan.topic.durable" + ho
 
 long id() {
 return database.id();
+}
+
+/** Records that messages may have passed the store unnoticed, so that subscriptions do not rely on it for that time. Any thread. */
+void interrupted() {
+epoch = newEpoch();
+}
+
+private static long newEpoch() {
+return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
 }
 
 /** Why the last write failed; empty if it succeeded. */
@@ -131,6 +142,7 @@ failure = "";
 return true;
 } catch (SQLException | RuntimeException e) {
 String cause = report(e);
+interrupted();
 for (StoreUpdate update : updates) {
 failedWrites.merge(update.stream(), new FailedWrite(update.last(), cause), (one, other) -> one.upTo() > other.upTo() ? one : other);
 if (failedWrites.size() > FAILED_STREAMS_MAX) {
@@ -150,7 +162,7 @@ Consumer<String> failed = cause -> response.accept(new StoreMessage.Failed(cause
 if (++requestCount > REQUESTS_MAX) {
 host.loop().execute(() -> failed.accept("it has more than " + REQUESTS_MAX + " requests"));
 } else if (request instanceof StoreMessage.ListStreams list) {
-access(stored -> stored.list(list), response, failed);
+access(stored -> stored.list(list, epoch), response, failed);
 } else if (request instanceof StoreMessage.Read read) {
 access(stored -> stored.read(read), response, failed);
 } else if (request instanceof StoreMessage.Confirm confirm) {

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.node;
 
+import java.nio.file.Files;
+import java.io.IOException;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -126,6 +128,20 @@ assertThat(lag("billing")).isEqualTo(3);
 assertThat(replay("d", "orders.restart.*", billing)).containsExactly("1", "2", "3");
 assertThat(replay("d", "orders.restart.*", billing)).isEmpty();
 assertThat(lag("billing")).isZero();
+}
+
+@Test
+void anErasedRootLearnsOfAnOfflineStoreFromItsChild(@TempDir Path other) throws IOException {
+Path known = Files.createDirectories(other.resolve("child/topics/g")).resolve("stores.json");
+await("the saved stores").until(() -> Files.readString(directory.resolve("a/topics/g/stores.json")).contains("\"c\""));
+Files.copy(directory.resolve("a/topics/g/stores.json"), known);
+try (Nodes restarted = new Nodes(other)) {
+restarted.startAll(List.of("root", "child"), settings -> settings.with("banyan.state-directory", other.resolve(settings.config().getString("banyan.name")).toString()));
+
+GroupMember root = (GroupMember) restarted.party("g").at("root");
+
+await().untilAsserted(() -> assertThat(Await.result(root.durableTopics().report(root.memberNames()), SOON).stores()).anyMatch(store -> store.node().equals("c") && !store.online()));
+}
 }
 
 @Test

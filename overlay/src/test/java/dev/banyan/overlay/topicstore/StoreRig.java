@@ -55,6 +55,10 @@ databases.put(node, new MessageDatabase(sql, context.host.settings()));
 stores.put(node, new TopicStore(context.host, databases.get(node)));
 }
 
+void interrupt(String node) {
+stores.get(node).interrupted();
+}
+
 private KnownStore known(String node) {
 return new KnownStore(node, stores.get(node).id(), TopicFilter.INTERNAL_PREFIX + node, List.of("orders.>"), MAX_AGE.toMillis(), 0);
 }

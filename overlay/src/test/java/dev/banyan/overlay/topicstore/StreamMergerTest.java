@@ -129,6 +129,37 @@ assertThat(heard).containsExactly("replayed", "replayed");
 }
 
 @Test
+void erasingAStoreIsAnInterruptionIfTheOtherOneWasDownMeanwhile() throws Exception {
+pattern = "orders.>";
+subscribe(ALL.withDurableName("n"));
+rig.store("b", 1, chunk(1, 1));
+rig.erase("b");
+rig.interrupt("a");
+rig.online("a", "b");
+
+subscribe(ALL.withDurableName("n"));
+
+assertThat(heard).containsExactly("replayed", "interrupted", "replayed");
+}
+
+@Test
+void anInterruptionIsReportedIfEveryStoreHadItToo() {
+pattern = "orders.>";
+subscribe(ALL.withDurableName("n"));
+rig.interrupt("a");
+merger.interrupted();
+pass(A_PASS);
+assertThat(heard).containsExactly("replayed");
+
+rig.interrupt("a");
+rig.interrupt("b");
+merger.interrupted();
+pass(A_PASS);
+
+assertThat(heard).containsExactly("replayed", "interrupted");
+}
+
+@Test
 void erasingAllStoresWhileANameIsAwayIsOneInterruption() throws Exception {
 pattern = "orders.>";
 subscribe(ALL.withDurableName("n"));
