@@ -1,5 +1,6 @@
 package dev.banyan.sim;
 
+import java.util.concurrent.TimeUnit;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.LiveFeed;
@@ -286,6 +287,12 @@ public final class SimLive {
     }
 
     private final class Runner implements StreamHost {
+        /** Simulated clocks never stop. The offset exposes code that confuses the two times. */
+        @Override
+        public long pausedNanos(long nowNanos) {
+            return TimeUnit.HOURS.toNanos(1);
+        }
+
         @Override
         public void settled() {
             // Links take what they are given.

@@ -178,6 +178,11 @@ final class EffectRunner implements StreamHost {
     }
 
     @Override
+    public long pausedNanos(long nowNanos) {
+        return System.nanoTime() - nowNanos;
+    }
+
+    @Override
     public void retire(LiveEffect.Retire effect) {
         logs.retire(effect.stream());
         applications.removePublisher(effect.stream());

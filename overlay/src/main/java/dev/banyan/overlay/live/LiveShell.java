@@ -228,8 +228,9 @@ lastEarlyDrop = Instant.now();
         }
     }
 
-    private long clockOffsetMillis() {
-        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(wiring.nanoClock().getAsLong());
+    /** The node's own clock would also report a paused process, after which ages are still correct. */
+    private static long clockOffsetMillis() {
+        return System.currentTimeMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime());
     }
 
     /** The tree link of that number is no more. */

@@ -26,6 +26,7 @@ final class Absences {
 
     private static final int ROOTS_MAX = 64;
 
+    /** The first two are in {@link LiveState#elapsedNanos}. */
     private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
 
     private final LiveState state;
@@ -46,6 +47,8 @@ final class Absences {
     private long reviewNanos = Long.MAX_VALUE;
     private long farewellNanos = Long.MAX_VALUE;
     private long parentSinceNanos;
+    private long pauseStartNanos = LiveState.NEVER;
+    private long pauseEndNanos = LiveState.NEVER;
     private @Nullable PeerLink parent;
     private @Nullable PeerLink coveredBy;
     private int ownEvictions;
@@ -61,7 +64,7 @@ final class Absences {
     void rootChanged() {
         if (state.root) {
             dropDelivered();
-            rootSinceNanos = state.nowNanos;
+            rootSinceNanos = state.elapsedNanos();
             reviewNanos = state.nowNanos;
             missRoot(state.self);
             return;
@@ -79,6 +82,18 @@ final class Absences {
         absent.put(state.self, new Absence(since, forgotten >= since ? forgotten : LiveState.NEVER, state.nowNanos));
         state.involved = true;
         parent = null;
+    }
+
+    /** This node has not run for so long. After a long pause, every root that missed it may have been replaced. */
+    void paused(long nanos) {
+        if (coverage == null || nanos <= state.settings.orphanGrace().toNanos()) {
+            return;
+        }
+        pauseEndNanos = state.elapsedNanos();
+        pauseStartNanos = pauseEndNanos - nanos;
+        if (nanos > state.settings.retain().toNanos() / 2) {
+            interruptSubtree();
+        }
     }
 
     void leave() {
@@ -122,7 +137,7 @@ final class Absences {
     /** This node has dropped the only trace of some messages. */
     private void lostHere() {
         state.involved = true;
-        note(state.self, new Absence(state.nowNanos, state.nowNanos, state.nowNanos));
+        note(state.self, new Absence(state.elapsedNanos(), state.elapsedNanos(), state.nowNanos));
     }
 
     /** The root has evicted these members. */
@@ -159,7 +174,7 @@ final class Absences {
     }
 
     private void miss(NodeId member) {
-        note(member, new Absence(state.nowNanos, LiveState.NEVER, state.nowNanos));
+        note(member, new Absence(state.elapsedNanos(), LiveState.NEVER, state.nowNanos));
     }
 
     private void missRoot(NodeId next) {
@@ -175,8 +190,8 @@ final class Absences {
     void told(RecoveryMessage.Absent message) {
         long forgotten = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
                 ? LiveState.NEVER
-                : state.nowNanos - message.forgottenAgeNanos();
-        note(message.member(), new Absence(state.nowNanos - message.ageNanos(), forgotten, state.nowNanos));
+                : state.elapsedNanos() - message.forgottenAgeNanos();
+        note(message.member(), new Absence(state.elapsedNanos() - message.ageNanos(), forgotten, state.nowNanos));
     }
 
     private void note(NodeId member, Absence absence) {
@@ -232,7 +247,7 @@ final class Absences {
         reportIfLate(from, message.root());
         coveredBy = from;
         missRoot(message.root());
-        coverageLossNanos = state.nowNanos - message.lossAgeNanos();
+        coverageLossNanos = state.elapsedNanos() - message.lossAgeNanos();
         adopt(new RecoveryMessage.Coverage(message.root(), message.partial(), message.ended(), message.losses(), 0));
     }
 
@@ -244,8 +259,11 @@ final class Absences {
             return;
         }
         boolean replaced = !known.root().equals(root) && !known.root().equals(state.self);
-        if (replaced && state.nowNanos - former.lastFrameNanos > state.settings.orphanGrace().toNanos()) {
-            note(state.self, new Absence(former.lastFrameNanos, LiveState.NEVER, state.nowNanos));
+        long graceNanos = state.settings.orphanGrace().toNanos();
+        // Frames that are read right after a pause may have been sent at its start.
+        long heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos ? Math.min(former.lastFrameNanos, pauseStartNanos) : former.lastFrameNanos;
+        if (replaced && state.elapsedNanos() - heardNanos > graceNanos) {
+            note(state.self, new Absence(heardNanos, LiveState.NEVER, state.nowNanos));
         }
     }
 
@@ -351,7 +369,7 @@ final class Absences {
         overdue.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
         absent.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
         new LinkedHashMap<>(absent).forEach((member, absence) -> {
-            long deadline = Math.max(absence.sinceNanos() + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
+            long deadline = Math.max(absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
             boolean restarted = names.contains(member.name());
             if (restarted || state.nowNanos >= deadline) {
                 absent.remove(member);
@@ -384,7 +402,7 @@ final class Absences {
 
     private void lose() {
         losses++;
-        lossNanos = state.nowNanos;
+        lossNanos = state.elapsedNanos();
     }
 
     long nextWakeNanos() {

@@ -65,7 +65,7 @@ final class Announcer {
     }
 
     void tellHistory(StreamState stream, PeerLink link) {
-        state.send(link, stream.history(state.nowNanos));
+        state.send(link, stream.history(state.elapsedNanos()));
     }
 
     /** Tells a neighbour of an archived stream. */
@@ -74,7 +74,7 @@ final class Announcer {
             state.send(
                     link,
                     new RecoveryMessage.Retained(
-                            stream.history(state.nowNanos), stream.lastOfAll, stream.endCause, state.age(stream.retiredNanos)));
+                            stream.history(state.elapsedNanos()), stream.lastOfAll, stream.endCause, state.age(stream.retiredNanos)));
         }
     }
 

@@ -89,8 +89,8 @@ Archive(LiveState state) {
 
     void add(StreamState stream, long ageNanos) {
         stream.retired = true;
-        stream.retiredNanos = state.nowNanos - ageNanos;
-        stream.archivedNanos = state.nowNanos;
+        stream.retiredNanos = state.elapsedNanos() - ageNanos;
+        stream.archivedNanos = state.elapsedNanos();
         streams.put(stream.id, stream);
         offered.add(stream);
         sweepNanos = Math.min(sweepNanos, expiryNanos(stream));
@@ -192,7 +192,7 @@ droppedEarly++;
         }
         boolean full = streams.size() > state.settings.tombstoneLimit();
         for (StreamState stream : streams.values()) {
-            if (!full && state.nowNanos - stream.archivedNanos < state.settings.tombstoneKeep().toNanos()) {
+            if (!full && state.elapsedNanos() - stream.archivedNanos < state.settings.tombstoneKeep().toNanos()) {
                 return null;
             }
             if (!stream.pinned) {
@@ -221,7 +221,7 @@ droppedEarly++;
     }
 
     private long expiryNanos(StreamState stream) {
-        return stream.retiredNanos + state.settings.retain().toNanos();
+        return stream.retiredNanos + state.settings.retain().toNanos() - state.pausedNanos;
     }
 
     long nextWakeNanos() {

@@ -77,7 +77,7 @@ final class Endings {
 
     private void end(StreamState stream, StreamPosition last, EndCause cause, @Nullable PeerLink from) {
         stream.endAt(last, cause);
-        stream.timeline.reached(last.number(), state.nowNanos);
+        stream.timeline.reached(last.number(), state.elapsedNanos());
         stream.channels.forEach(reports::excludeIfIgnoring);
         state.touch(stream);
         for (Channel channel : stream.channels) {
@@ -282,7 +282,7 @@ final class Endings {
             return;
         }
         StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
-        stream.timeline.merge(retained.history(), state.nowNanos);
+        stream.timeline.merge(retained.history(), state.elapsedNanos());
         boolean isNewSource = addSource(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.retired) {

@@ -299,6 +299,14 @@ public final class LiveCore {
 
     // ---- time
 
+    /** Sets the total of {@link StreamHost#pausedNanos} for the following inputs. */
+    void paused(long nowNanos, long totalNanos) {
+        long pauseNanos = totalNanos - state.pausedNanos;
+        state.nowNanos = nowNanos;
+        state.pausedNanos = totalNanos;
+        absences.paused(pauseNanos);
+    }
+
     /** The monotonic clock has stood still, as in a suspended machine, so the ages of messages are unreliable. */
     public List<LiveEffect> clockJumped(long nowNanos) {
         begin(nowNanos);
@@ -475,7 +483,7 @@ return state.archive.droppedEarly;
             fetches.settle(stream);
             return;
         }
-        stream.timeline.reached(stream.last.number(), state.nowNanos);
+        stream.timeline.reached(stream.last.number(), state.elapsedNanos());
         dropIfUnwanted(stream);
         upstreams.reconsider(stream);
         retention.update(stream);

@@ -71,6 +71,7 @@ public final class LiveFeed {
             boolean more = true;
             while (more && !closed) {
                 Call next = appends.isEmpty() ? inputs.poll() : appends.poll();
+                core.paused(nowNanos, host.pausedNanos(nowNanos));
                 List<LiveEffect> effects = next == null ? core.settle(nowNanos) : next.on(core, nowNanos);
                 for (int i = 0; i < effects.size() && !closed; i++) {
                     effects.get(i).accept(host);

@@ -27,7 +27,7 @@ final class LiveFrames {
     }
 
     void received(PeerLink link, LiveFrame frame) {
-        link.lastFrameNanos = state.nowNanos;
+        link.lastFrameNanos = state.elapsedNanos();
         frame.accept(new Reader(link));
     }
 
@@ -156,7 +156,7 @@ final class LiveFrames {
             StreamState stream = archived == null ? new StreamState(frame.stream(), topic, false) : archived;
             RecoveryMessage.History history = link.history;
             if (history != null && history.stream().equals(stream.id)) {
-                stream.timeline.merge(history, state.nowNanos);
+                stream.timeline.merge(history, state.elapsedNanos());
             }
             if (archived == null) {
                 stream.inherited = state.root && !state.hasHeardOfStreams && frame.last().number() > 0;

@@ -189,7 +189,7 @@ final class LiveReports {
                 channel.reported = true;
                 channel.least = extent.least();
                 channel.most = extent.most();
-                channel.stream.timeline.reached(extent.most().number(), state.nowNanos);
+                channel.stream.timeline.reached(extent.most().number(), state.elapsedNanos());
                 channel.demoted = extent.demoted();
                 channel.stream.publisherSaidBelow(channel, extent.published());
                 channel.excluded &= !isAbreast(channel);

@@ -91,7 +91,12 @@ final class LiveState {
     /** So often this node began to speak as root. */
     private long ownTerms;
 
+    /** The node's clock, which omits its pauses. For timeouts. */
     long nowNanos;
+
+    /** The time that {@link #nowNanos} omits. */
+    long pausedNanos;
+
     private final Effects<LiveEffect> effects = new Effects<>();
 
     LiveState(NodeId self, LiveSettings settings) {
@@ -116,8 +121,13 @@ final class LiveState {
         return links.containsKey(link.number);
     }
 
+    /** Monotonic time including pauses. For every time that is sent as an age, or compared with one. */
+    long elapsedNanos() {
+        return nowNanos + pausedNanos;
+    }
+
     long age(long thenNanos) {
-        return age(thenNanos, nowNanos);
+        return age(thenNanos, elapsedNanos());
     }
 
     static long age(long thenNanos, long nowNanos) {

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.live.core;
 
-import dev.banyan.overlay.release.core.History;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.LinkedHashMap;

@@ -8,7 +8,7 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
         if (stream == null) {
             link.history = message;
         } else if (!stream.local) {
-            stream.timeline.merge(message, state.nowNanos);
+            stream.timeline.merge(message, state.elapsedNanos());
         }
     }
 

@@ -37,6 +37,7 @@ final class SubscriptionState extends Outlet {
     /** Orders the subscriptions of this node by age. */
     final long serial;
 
+    /** In {@link LiveState#elapsedNanos}. */
     long readyNanos;
 
     private final LiveSettings settings;
@@ -69,7 +70,7 @@ final class SubscriptionState extends Outlet {
 
     void becomeReady(LiveState state) {
         ready = true;
-        readyNanos = state.nowNanos;
+        readyNanos = state.elapsedNanos();
         for (TopicState covered : topic.covered()) {
             for (StreamState stream : covered.streams.values()) {
                 if (!cursors.containsKey(stream.id)) {

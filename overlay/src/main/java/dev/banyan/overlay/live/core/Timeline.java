@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 /**
- * By when the messages of a stream had been published, on this node's clock. Every error makes a message look newer, so a
+ * By when the messages of a stream had been published, in {@link LiveState#elapsedNanos}. Every error makes a message look newer, so a
  * subscription never skips one that was published after it became ready. Older marks are thinned out.
  */
 final class Timeline {
