@@ -1,5 +1,6 @@
 package dev.banyan.sim;
 
+import dev.banyan.overlay.live.core.TopicFilter;
 import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.sim.SimPartition;
 import dev.banyan.overlay.live.core.StartAt;
@@ -341,5 +342,73 @@ class DeliveryScenarioTest {
 
         assertUnbroken(subscribe(2, TOPIC, new StartAt(83), SlowPolicy.BLOCK), 118);
         assertUnbroken(early, 200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 2})
+    void aPauseInterruptsNobodyWhileOlderStreamsExpire(int paused) {
+        start("");
+        IntStream.range(3, 7).forEach(node -> group.join(node, 0));
+        List<SimSubscriber> subscribers = List.of(subscribe(0), subscribe(1), subscribe(2));
+        for (int i = 0; i < 60; i++) {
+            once(i % 7, "other");
+            run(3);
+        }
+        group.simulation().freeze(paused);
+        run(8);
+        once((paused + 1) % 3, TOPIC);
+        run(52);
+        group.simulation().thaw(paused);
+        run(200);
+
+        subscribers.forEach(subscriber -> assertUnbroken(subscriber, 1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aStartInThePastIsToldOfTombstonesThatOtherNodesDropped(boolean rootLeaves) {
+        start("tombstone-limit = 4");
+        group.join(3, 0);
+        run(5);
+        IntStream.range(0, 6).forEach(i -> once(2, TOPIC));
+        run(5);
+        if (rootLeaves) {
+            group.leave(0);
+            run(15);
+        }
+
+        assertThat(subscribe(3, TOPIC, new StartAt(1), SlowPolicy.BLOCK).interruptedNanos()).isPositive();
+        assertThat(subscribe(1, new TopicFilter("*").key(), new StartAt(1), SlowPolicy.BLOCK).interruptedNanos()).isPositive();
+        assertUnbroken(subscribe(3), 0);
+        assertUnbroken(subscribe(3, TOPIC, StartAt.EARLIEST, SlowPolicy.BLOCK), 4);
+        assertUnbroken(subscribe(3, "other", new StartAt(1), SlowPolicy.BLOCK), 0);
+        run(180);
+        assertUnbroken(subscribe(3, TOPIC, new StartAt(1), SlowPolicy.BLOCK), 0);
+    }
+
+    @Test
+    void aStartInThePastOnALoneNodeIsToldOfDroppedTombstonesWhenItMerges() {
+        start("tombstone-limit = 4");
+        group.leave(2);
+        IntStream.range(0, 6).forEach(i -> once(1, TOPIC));
+        run(15);
+        SimPartition partition = isolate(2);
+        group.join(2, 0);
+        run(30);
+        SimSubscriber subscriber = subscribe(2, TOPIC, new StartAt(1), SlowPolicy.BLOCK);
+        assertThat(subscriber.readySinceNanos()).isPositive();
+        heal(partition);
+
+        assertThat(subscriber.interruptedNanos()).isPositive();
+    }
+
+    @Test
+    void offersOfDroppedStreamsEvictNothingAndInterruptNobody() {
+        start("tombstone-limit = 4");
+        IntStream.range(0, 6).forEach(i -> once(2, TOPIC));
+        SimSubscriber subscriber = subscribe(2, TOPIC, StartAt.EARLIEST, SlowPolicy.BLOCK);
+
+        assertUnbroken(subscriber, 6);
+        assertUnbroken(subscribe(1, TOPIC, StartAt.EARLIEST, SlowPolicy.BLOCK), 4);
     }
 }

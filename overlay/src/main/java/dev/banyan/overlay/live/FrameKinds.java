@@ -34,6 +34,7 @@ final class FrameKinds {
     static final int COVERAGE = 25;
     static final int ABSENT = 26;
     static final int INTERRUPTED = 27;
+    static final int DROPPED = 28;
 
     /** Flag of a subscriber count: some subscriber blocks its publishers. */
     static final int BLOCKING = 1;
@@ -62,6 +63,6 @@ final class FrameKinds {
 
     /** Whether this version knows the kind. */
     static boolean isKnown(int kind) {
-        return kind <= INTERRUPTED;
+        return kind <= DROPPED;
     }
 }

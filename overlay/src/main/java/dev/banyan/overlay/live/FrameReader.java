@@ -92,6 +92,7 @@ final class FrameReader {
             case FrameKinds.UNAVAILABLE -> new RecoveryMessage.Unavailable(stream());
             case FrameKinds.COVERAGE -> new RecoveryMessage.Coverage(
                     node(), in.flag("partial coverage"), in.flag("ended root"), offset("number of losses"), age());
+            case FrameKinds.DROPPED -> new RecoveryMessage.Dropped(in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), age());
             case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), age(), age());
             case FrameKinds.INTERRUPTED -> new RecoveryMessage.Interrupted(
                     in.flag("member scope") ? Optional.of(node()) : Optional.empty(),

@@ -331,4 +331,12 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         message.topic().ifPresent(out::text);
         out.number(message.hops());
     }
+
+    @Override
+    public void dropped(RecoveryMessage.Dropped message) {
+        out.u8(FrameKinds.DROPPED);
+        flag(message.topic().isPresent());
+        message.topic().ifPresent(out::text);
+        out.number(message.ageNanos());
+    }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.live;
 
-import java.time.Instant;
 import java.util.Map;
 import java.util.HashMap;
 import dev.banyan.overlay.link.Link;
@@ -84,9 +83,7 @@ public final class LiveShell implements LiveStreams {
     private final Applications applications = new Applications();
     private final AtomicLong subscriptionNumbers = new AtomicLong();
     private final EffectRunner runner;
-    private long droppedEarly;
-private volatile Instant lastEarlyDrop = Instant.EPOCH;
-private boolean handling;
+    private boolean handling;
     private boolean filled;
     private boolean goOnScheduled;
     private boolean runScheduled;
@@ -168,20 +165,7 @@ private boolean handling;
         return look(LiveCore::topics, List.of());
     }
 
-    @Override
-public Instant lastEarlyDrop() {
-return lastEarlyDrop;
-}
-
-private void noteEarlyDrops() {
-LiveFeed streams = wiring.owner().streamsIfAny();
-if (streams != null && streams.core().droppedEarly() != droppedEarly) {
-droppedEarly = streams.core().droppedEarly();
-lastEarlyDrop = Instant.now();
-}
-}
-
-/** @param unused the answer as long as nobody has used a topic */
+    /** @param unused the answer as long as nobody has used a topic */
     private <T> CompletionStage<T> look(Function<LiveCore, T> question, T unused) {
         CompletableFuture<T> answer = new CompletableFuture<>();
         Runnable look = () -> {
@@ -443,8 +427,7 @@ lastEarlyDrop = Instant.now();
         if (handling || closed) {
             return;
         }
-        noteEarlyDrops();
-wiring.owner().settled();
+        wiring.owner().settled();
         if (leaving) {
             lookAtPublishers();
         }

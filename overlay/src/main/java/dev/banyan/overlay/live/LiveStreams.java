@@ -1,6 +1,5 @@
 package dev.banyan.overlay.live;
 
-import java.time.Instant;
 import dev.banyan.overlay.live.core.LiveUse;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
@@ -35,7 +34,4 @@ public interface LiveStreams {
 
     /** The topics that this node knows, by name; fails if the node has stopped. */
     CompletionStage<List<TopicUse>> topics();
-
-/** When an ended stream was last dropped before its retention ended, which later subscriptions cannot detect; {@link Instant#EPOCH} for never. */
-Instant lastEarlyDrop();
 }

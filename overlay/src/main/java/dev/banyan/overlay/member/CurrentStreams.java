@@ -1,6 +1,5 @@
 package dev.banyan.overlay.member;
 
-import java.time.Instant;
 import dev.banyan.overlay.live.IncomingStreams;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.OutgoingStream;
@@ -35,9 +34,4 @@ record CurrentStreams(Supplier<LiveStreams> current) implements LiveStreams {
     public CompletionStage<List<TopicUse>> topics() {
         return current.get().topics();
     }
-
-@Override
-public Instant lastEarlyDrop() {
-return current.get().lastEarlyDrop();
-}
 }

@@ -30,7 +30,7 @@ InterruptionWatch(LiveStreams streams) {
 this.streams = streams;
 }
 
-/** Returns the time of the last interruption since the first call, or of {@link LiveStreams#lastEarlyDrop} if that is later; {@link Instant#EPOCH} if there was none. */
+/** Returns the time of the last interruption since the first call; {@link Instant#EPOCH} if there was none. */
 Instant last() {
 if (watching.compareAndSet(false, true)) {
 if (lapsed) {
@@ -38,8 +38,7 @@ interrupted();
 }
 streams.subscribe(TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, this).grant(Integer.MAX_VALUE);
 }
-Instant dropped = streams.lastEarlyDrop();
-return dropped.isAfter(last) ? dropped : last;
+return last;
 }
 
 @Override

@@ -102,6 +102,8 @@ final class LiveFrameSamples {
                         new RecoveryMessage.Unavailable(STREAM),
                         new RecoveryMessage.Coverage(NODE, true, false, 2, MOST),
                         new RecoveryMessage.Absent(NODE, 5, MOST),
+                        new RecoveryMessage.Dropped(Optional.of("news"), 5),
+                        new RecoveryMessage.Dropped(Optional.empty(), MOST),
                         new RecoveryMessage.Interrupted(Optional.of(NODE), Optional.empty(), 255),
                         new RecoveryMessage.Interrupted(Optional.empty(), Optional.of("news"), 0))
                 .forEach(message -> all.add(new LiveFrame.Recovery(message)));

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.topic;
 
-import java.time.Instant;
 import dev.banyan.overlay.live.IncomingStreams;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.OutgoingStream;
@@ -266,9 +265,4 @@ listener.closed("it was drained", false);
             listener.delivered(from.id, Unpooled.wrappedBuffer(piece));
         }
     }
-
-@Override
-public Instant lastEarlyDrop() {
-return Instant.EPOCH;
-}
 }

@@ -1,5 +1,10 @@
 package dev.banyan.testkit;
 
+import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.BlockingPublisher;
+import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.Delivery;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CompletableFuture;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.ListenOptions;
@@ -160,6 +165,26 @@ class BanyanClusterTest {
             cluster.thaw(frozen);
             cluster.awaitConvergence();
             soon().until(() -> values(cluster, frozen).contains("meanwhile"));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"a", "edge"})
+    @Tag("long")
+    void aFrozenSubscriberGetsWhatWasPublishedMeanwhileWithoutAGap(String frozen) {
+        try (BanyanCluster cluster = cluster("a", "b").withEdgeNodes("edge").start()) {
+            List<Delivery<String>> seen = new CopyOnWriteArrayList<>();
+            cluster.group(frozen).topic("news", TopicCodec.text()).listen(SubscribeOptions.latest(), seen::add).waitUntilReady(PATIENCE);
+            cluster.freeze(frozen);
+            cluster.awaitConvergence();
+            try (BlockingPublisher<String> publisher = cluster.group("b").topic("news", TopicCodec.text()).blockingPublisher(PublisherOptions.defaults().withAck(Ack.ALL))) {
+                publisher.publishAndWait("meanwhile");
+            }
+
+            cluster.thaw(frozen);
+
+            soon().until(() -> seen.stream().anyMatch(Delivery.PublisherEnded.class::isInstance));
+            assertThat(seen).hasSize(2).first().isInstanceOf(Delivery.Message.class);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.LinkedHashSet;
 import java.util.TreeSet;
 import java.util.List;
 import dev.banyan.tree.protocol.NodeId;
@@ -49,6 +50,10 @@ final class Absences {
     private long parentSinceNanos;
     private long pauseStartNanos = LiveState.NEVER;
     private long pauseEndNanos = LiveState.NEVER;
+
+    /** When the former parent was last heard. */
+    private long heardNanos = Long.MAX_VALUE;
+
     private @Nullable PeerLink parent;
     private @Nullable PeerLink coveredBy;
     private int ownEvictions;
@@ -205,8 +210,11 @@ final class Absences {
             lostHere();
             return;
         }
-        absent.put(member, merged);
-        reviewNanos = state.nowNanos;
+        // Every member reports a replaced root, and a review takes time in proportion to the group.
+        if (absent.put(member, merged) == null) {
+            reviewNanos = state.nowNanos;
+        }
+        reviewNanos = Math.min(reviewNanos, deadlineNanos(merged));
         passOn(member, merged);
     }
 
@@ -226,7 +234,8 @@ final class Absences {
 
     /** Called before a child's report is applied. */
     void reporting(PeerLink child, LiveFrame.Report report) {
-        if (!child.covered) {
+        // A child names itself again when it falls back to this link from a newer one.
+        if (!child.covered || (!report.memberRecords().isEmpty() && report.memberRecords().get(0).node().equals(child.peer))) {
             child.covered = true;
             tell(child);
         }
@@ -261,9 +270,18 @@ final class Absences {
         boolean replaced = !known.root().equals(root) && !known.root().equals(state.self);
         long graceNanos = state.settings.orphanGrace().toNanos();
         // Frames that are read right after a pause may have been sent at its start.
-        long heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos ? Math.min(former.lastFrameNanos, pauseStartNanos) : former.lastFrameNanos;
+        heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos ? Math.min(former.lastFrameNanos, pauseStartNanos) : former.lastFrameNanos;
         if (replaced && state.elapsedNanos() - heardNanos > graceNanos) {
             note(state.self, new Absence(heardNanos, LiveState.NEVER, state.nowNanos));
+        }
+    }
+
+    /** A new parent may have dropped streams from this node's absence that the root still has. */
+    void told(PeerLink from, RecoveryMessage.Dropped message) {
+        if (from == state.parent
+                && state.elapsedNanos() - message.ageNanos() >= heardNanos
+                && state.covering(message.topic()).stream().anyMatch(topic -> topic.synced && topic.audience().members() > 0 && !from.synced.contains(topic.name))) {
+            interrupt(new RecoveryMessage.Interrupted(Optional.empty(), message.topic(), LiveFrame.Report.HEIGHT_MAX));
         }
     }
 
@@ -361,15 +379,17 @@ final class Absences {
         reviewNanos = Long.MAX_VALUE;
         TreeSet<String> names = new TreeSet<>(List.of(state.self.name()));
         if (!absent.isEmpty()) {
+            LinkedHashSet<String> absentNames = new LinkedHashSet<>();
+            absent.keySet().forEach(member -> absentNames.add(member.name()));
             roster.memberRecords().stream()
                     .map(LiveMembershipRecord::node)
-                    .filter(roster::isPresent)
+                    .filter(member -> absentNames.contains(member.name()) && roster.isPresent(member))
                     .forEach(member -> names.add(member.name()));
         }
         overdue.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
         absent.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
         new LinkedHashMap<>(absent).forEach((member, absence) -> {
-            long deadline = Math.max(absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
+            long deadline = deadlineNanos(absence);
             boolean restarted = names.contains(member.name());
             if (restarted || state.nowNanos >= deadline) {
                 absent.remove(member);
@@ -384,6 +404,10 @@ final class Absences {
         while (overdue.size() > state.settings.departedLimit()) {
             overdue.remove(overdue.keySet().iterator().next());
         }
+    }
+
+    private long deadlineNanos(Absence absence) {
+        return Math.max(absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
     }
 
     private boolean settleIfBack(NodeId member, Absence absence) {

@@ -80,13 +80,7 @@ final class Announcer {
 
     /** Tells the parent, and the children that want its topic. */
     void offerToNeighbours(StreamState stream, @Nullable PeerLink except) {
-        List<TopicState> wanted = state.patterns.covering(stream.id.topic());
-        for (PeerLink link : state.links.values()) {
-            if (link != except
-                    && (link == state.parent || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number)))) {
-                offer(stream, link);
-            }
-        }
+        state.linksFor(state.patterns.covering(stream.id.topic()), except).forEach(link -> offer(stream, link));
     }
 
     private static long shown(StreamState stream) {

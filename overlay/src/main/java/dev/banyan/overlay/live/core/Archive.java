@@ -54,10 +54,7 @@ final class Archive {
     /** When the newest stream that is no longer offered had arrived here. */
     long forgottenNanos = LiveState.NEVER;
 
-    /** How many streams were dropped before their retention ended. */
-long droppedEarly;
-
-Archive(LiveState state) {
+    Archive(LiveState state) {
         this.state = state;
     }
 
@@ -91,6 +88,10 @@ Archive(LiveState state) {
         stream.retired = true;
         stream.retiredNanos = state.elapsedNanos() - ageNanos;
         stream.archivedNanos = state.elapsedNanos();
+        long retainNanos = state.settings.retain().toNanos();
+        // A new root cannot tell whether absent members know an old stream, and would interrupt them if it expired.
+        long leastNanos = state.root ? retainNanos / 2 : Math.min(retainNanos, SWEEP_NANOS);
+        stream.offeredUntilNanos = stream.archivedNanos + Math.max(retainNanos - ageNanos, leastNanos);
         streams.put(stream.id, stream);
         offered.add(stream);
         sweepNanos = Math.min(sweepNanos, expiryNanos(stream));
@@ -171,7 +172,7 @@ Archive(LiveState state) {
         for (StreamState stream = surplus(); stream != null; stream = surplus()) {
             onDrop.accept(stream);
 if (offered.contains(stream) && stream.end > 0) {
-droppedEarly++;
+state.earlyDrops.dropped(stream);
 }
             withdraw(stream);
             discard(stream);
@@ -221,7 +222,7 @@ droppedEarly++;
     }
 
     private long expiryNanos(StreamState stream) {
-        return stream.retiredNanos + state.settings.retain().toNanos() - state.pausedNanos;
+        return stream.offeredUntilNanos - state.pausedNanos;
     }
 
     long nextWakeNanos() {

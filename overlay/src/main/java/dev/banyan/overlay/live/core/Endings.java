@@ -281,6 +281,11 @@ final class Endings {
         if (known != null && known.local && !known.retired) {
             return;
         }
+        if (known == null && state.archive.droppedClosed(id)) {
+            // Archiving it again would evict the next stream on offer, and so on through the whole archive.
+            state.linksFor(state.patterns.covering(id.topic()), from).forEach(link -> state.send(link, retained));
+            return;
+        }
         StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
         stream.timeline.merge(retained.history(), state.elapsedNanos());
         boolean isNewSource = addSource(stream, from);

@@ -74,6 +74,7 @@ final class Interests {
     }
 
     private void offerArchive(TopicState topic, PeerLink child) {
+        state.earlyDrops.offer(topic, child);
         for (StreamState stream : state.archive.offered()) {
             if (topic.covers(stream.id.topic())) {
                 announcer.offer(stream, child);

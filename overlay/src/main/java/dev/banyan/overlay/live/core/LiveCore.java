@@ -377,12 +377,7 @@ public final class LiveCore {
                 stats());
     }
 
-    /** Returns how many ended streams were dropped before their retention ended. */
-public long droppedEarly() {
-return state.archive.droppedEarly;
-}
-
-/** The bytes that this node's publishers have written so far. */
+    /** The bytes that this node's publishers have written so far. */
     public long publishedBytes() {
         return publishedBytes;
     }

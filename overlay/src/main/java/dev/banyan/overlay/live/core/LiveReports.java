@@ -62,6 +62,7 @@ final class LiveReports {
         links++;
         state.involved |= toldAtAll;
         PeerLink parent = Objects.requireNonNull(state.parent);
+        state.earlyDrops.offer(null, parent);
         state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
         toldAtAll = false;
         roster.reportAllAnew();

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Optional;
+import java.util.Collection;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
@@ -78,6 +80,7 @@ final class LiveState {
     long subscriptionSerial;
 
     final Archive archive = new Archive(this);
+    final EarlyDrops earlyDrops = new EarlyDrops(this);
 
     /** Subscriptions that may be able to start more streams. */
     final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
@@ -115,6 +118,18 @@ final class LiveState {
 
     void send(PeerLink link, RecoveryMessage message) {
         send(link, new LiveFrame.Recovery(message));
+    }
+
+    /** The parent, and the children that want one of these topics or patterns. */
+    List<PeerLink> linksFor(Collection<TopicState> wanted, @Nullable PeerLink except) {
+        return links.values().stream()
+                .filter(link -> link != except && (link == parent || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number))))
+                .toList();
+    }
+
+    /** The known topics and patterns that cover a topic; without one, all. */
+    Collection<TopicState> covering(Optional<String> topic) {
+        return topic.isPresent() ? patterns.covering(topic.get()) : topics.values();
     }
 
     boolean isOpen(PeerLink link) {

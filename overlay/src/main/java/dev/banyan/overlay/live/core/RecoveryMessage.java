@@ -117,6 +117,19 @@ public sealed interface RecoveryMessage {
         }
     }
 
+    /**
+     * Replaces {@link Retained} for streams whose tombstones were dropped before their retention ended.
+     *
+     * @param topic empty if it may be any
+     * @param ageNanos the time since the newest of them left the stream table
+     */
+    record Dropped(Optional<String> topic, long ageNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.dropped(this);
+        }
+    }
+
     /** One method per kind. */
     interface Visitor {
         void history(History message);
@@ -134,5 +147,7 @@ public sealed interface RecoveryMessage {
         void absent(Absent message);
 
         void interrupted(Interrupted message);
+
+        void dropped(Dropped message);
     }
 }

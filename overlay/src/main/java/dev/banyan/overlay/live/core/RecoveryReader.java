@@ -57,4 +57,10 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
             parts.absences().interrupt(message);
         }
     }
+
+    @Override
+    public void dropped(RecoveryMessage.Dropped message) {
+        state.earlyDrops.told(link, message);
+        parts.absences().told(link, message);
+    }
 }

@@ -105,6 +105,10 @@ final class StreamState {
     long retiredNanos;
 
     long archivedNanos;
+
+    /** Until then it is offered. These three times are in {@link LiveState#elapsedNanos}. */
+    long offeredUntilNanos;
+
     long archivedBytes;
     boolean pinned;
 

@@ -239,6 +239,9 @@ final class Subscribers {
             if (!subscription.ready && subscription.topic == topic) {
                 subscription.becomeReady(state);
                 state.emit(new LiveEffect.SubscriptionReady(subscription.number));
+                if (state.earlyDrops.affects(subscription)) {
+                    subscription.interrupt(state);
+                }
             }
         }
     }

@@ -40,6 +40,9 @@ final class SubscriptionState extends Outlet {
     /** In {@link LiveState#elapsedNanos}. */
     long readyNanos;
 
+    /** No parent confirmed its readiness, so it may yet learn of {@link EarlyDrops}. */
+    boolean readyAtRoot;
+
     private final LiveSettings settings;
     private final MessageTurns turns;
     private long grantedBytes;
@@ -70,6 +73,7 @@ final class SubscriptionState extends Outlet {
 
     void becomeReady(LiveState state) {
         ready = true;
+        readyAtRoot = state.root;
         readyNanos = state.elapsedNanos();
         for (TopicState covered : topic.covered()) {
             for (StreamState stream : covered.streams.values()) {

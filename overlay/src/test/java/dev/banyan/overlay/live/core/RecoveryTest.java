@@ -1,5 +1,8 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Optional;
+import dev.banyan.tree.Cases;
+import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -63,5 +66,83 @@ class RecoveryTest extends OneNode {
         core.linkOpened(++now, OTHER_LINK, OTHER, LinkRole.PARENT);
 
         assertThat(sent(RecoveryMessage.Absent.class, says(OTHER_LINK, coverage(OTHER)))).anyMatch(absent -> absent.member().equals(ME) && absent.ageNanos() >= 30 * SECOND);
+    }
+
+    @Test
+    void aChildThatFallsBackToItsFormerLinkIsToldTheCoverageAgain() {
+        core.rootChanged(++now, true);
+        opensAChild(LINK, PEER);
+        reports(LINK, under(ME, PEER, 1));
+
+        assertThat(sent(RecoveryMessage.Coverage.class, reports(LINK, under(ME, PEER, 3)))).hasSize(1);
+    }
+
+    @Test
+    void contradictoryMessagesNeverThrow() {
+        Cases.forEach(Cases.seeds(2000), seed -> {
+            Random random = new Random(seed);
+            core = withSettings("banyan.live.tombstone-limit = 2");
+            subscribed();
+            opensAChild(OTHER_LINK, OTHER);
+            int[] aliases = new int[OTHER_LINK + 1];
+            for (int step = 0; step < 100; step++) {
+                int link = random.nextBoolean() ? LINK : OTHER_LINK;
+                now += random.nextLong(SECOND);
+                says(link, anyFrame(random, aliases, link));
+            }
+            assertThat(core.state.memory.pinnedBytes).isBetween(0L, core.state.memory.sharedBytes());
+        });
+    }
+
+    private static long anyNumber(Random random) {
+        return List.of(0L, 1L, 3L, 3000L, 1L << 60).get(random.nextInt(5));
+    }
+
+    private static LiveFrame anyFrame(Random random, int[] aliases, int link) {
+        NodeId node = List.of(ME, PEER, OTHER).get(random.nextInt(3));
+        StreamId stream = new StreamId(TOPIC, node, 1);
+        StreamPosition position = new StreamPosition(anyNumber(random), anyNumber(random));
+        long number = anyNumber(random);
+        RecoveryMessage.History history = new RecoveryMessage.History(stream, random.nextBoolean(), List.of(new RecoveryMessage.Mark(anyNumber(random), anyNumber(random))));
+        if (aliases[link] > 0 && random.nextInt(8) == 0) {
+            return new LiveFrame.Positions(List.of(new HeldRange(aliases[link], position, number - 1)));
+        }
+        return new LiveFrame.Recovery(switch (random.nextInt(8)) {
+            case 0 -> history;
+            case 1 -> new RecoveryMessage.Retained(history, position, random.nextBoolean() ? EndCause.LOST : EndCause.CLOSED, number);
+            case 2 -> new RecoveryMessage.Fetch(stream, number);
+            case 3 -> new RecoveryMessage.Unavailable(stream);
+            case 4 -> new RecoveryMessage.Coverage(node, random.nextBoolean(), random.nextBoolean(), number, anyNumber(random));
+            case 5 -> new RecoveryMessage.Absent(node, number, anyNumber(random));
+            default -> new RecoveryMessage.Supply(stream, ++aliases[link], position, number);
+        });
+    }
+
+    @Test
+    void dropsBeyondTheTopicLimitApplyToEveryTopic() {
+        core = withSettings("banyan.live.topic-limit = 2");
+        opensAChild(LINK, PEER);
+        for (int i = 0; i < 10; i++) {
+            says(LINK, new RecoveryMessage.Dropped(Optional.of("t" + i), 0));
+        }
+
+        assertThat(sent(RecoveryMessage.Dropped.class, core.linkOpened(++now, PARENT_LINK, OTHER, LinkRole.PARENT)))
+                .extracting(RecoveryMessage.Dropped::topic).containsExactlyInAnyOrder(Optional.empty(), Optional.of("t8"), Optional.of("t9"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aNewParentsDropsInterruptOnlyIfTheyAreFromTheOutage(boolean fromOutage) {
+        subscribed();
+        now += 30 * SECOND;
+        says(LINK, coverage(PEER));
+        now += 10 * SECOND;
+        core.linkClosed(++now, LINK, false);
+        core.linkOpened(++now, OTHER_LINK, OTHER, LinkRole.PARENT);
+        says(OTHER_LINK, coverage(PEER));
+
+        List<LiveEffect> effects = says(OTHER_LINK, new RecoveryMessage.Dropped(Optional.of(TOPIC), (fromOutage ? 5 : 20) * SECOND));
+
+        assertThat(only(LiveEffect.SubscriptionInterrupted.class, effects)).hasSize(fromOutage ? 1 : 0);
     }
 }

@@ -1,0 +1,84 @@
+package dev.banyan.overlay.live.core;
+
+import java.util.Objects;
+import java.util.LinkedHashMap;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The topics of which a stream was dropped before its retention ended. For the rest of that time, the record travels in place of the
+ * stream's offer, and interrupts new subscriptions that start at a number.
+ */
+final class EarlyDrops {
+    /** A record is forwarded only if it is newer by this much, which ends it in a cycle of parents. */
+    private static final long NEWS_NANOS = 1_000_000_000;
+
+    /** Stands for the topics beyond the topic limit. */
+    private static final Optional<String> ANY_TOPIC = Optional.empty();
+
+    private final LiveState state;
+
+    /** When the newest dropped stream had left the stream table, in {@link LiveState#elapsedNanos}; least recently updated first. */
+    private final LinkedHashMap<Optional<String>, Long> retiredNanos = new LinkedHashMap<>();
+
+    EarlyDrops(LiveState state) {
+        this.state = state;
+    }
+
+    /** The present neighbours have been offered the stream, so they need no notice. */
+    void dropped(StreamState stream) {
+        record(Optional.of(stream.id.topic()), stream.retiredNanos);
+    }
+
+    void told(PeerLink from, RecoveryMessage.Dropped message) {
+        long nanos = state.elapsedNanos() - message.ageNanos();
+        if (isExpired(nanos)) {
+            return;
+        }
+        for (SubscriptionState subscription : state.subscriptions.values()) {
+            // A root answers for itself, before it has heard from the rest of the group.
+            if (subscription.readyAtRoot && nanos <= subscription.readyNanos && affects(message.topic(), subscription)) {
+                subscription.readyAtRoot = false;
+                subscription.interrupt(state);
+            }
+        }
+        if (nanos < retiredNanos.getOrDefault(message.topic(), LiveState.NEVER) + NEWS_NANOS) {
+            return;
+        }
+        record(message.topic(), nanos);
+        state.linksFor(state.covering(message.topic()), from).forEach(link -> state.send(link, message));
+    }
+
+    private void record(Optional<String> topic, long nanos) {
+        Long known = retiredNanos.remove(topic);
+        retiredNanos.put(topic, known == null ? nanos : Math.max(known, nanos));
+        if (retiredNanos.size() > state.settings.topicLimit() + 1) {
+            Optional<String> oldest = retiredNanos.keySet().stream().filter(Optional::isPresent).findFirst().orElseThrow();
+            record(ANY_TOPIC, Objects.requireNonNull(retiredNanos.remove(oldest)));
+        }
+    }
+
+    /** Tells a child of the drops in a topic or pattern that it has begun to want, or with null, a new parent of all. */
+    void offer(@Nullable TopicState wanted, PeerLink link) {
+        retiredNanos.values().removeIf(this::isExpired);
+        retiredNanos.forEach((topic, nanos) -> {
+            if (wanted == null || topic.map(wanted::covers).orElse(true)) {
+                state.send(link, new RecoveryMessage.Dropped(topic, state.age(nanos)));
+            }
+        });
+    }
+
+    /** Whether a new subscription asks for messages that should still be retained, but have left no trace. */
+    boolean affects(SubscriptionState subscription) {
+        retiredNanos.values().removeIf(this::isExpired);
+        return retiredNanos.keySet().stream().anyMatch(topic -> affects(topic, subscription));
+    }
+
+    private static boolean affects(Optional<String> topic, SubscriptionState subscription) {
+        return subscription.start.isNumber() && topic.map(subscription.topic::covers).orElse(true);
+    }
+
+    private boolean isExpired(long nanos) {
+        return state.age(nanos) >= state.settings.retain().toNanos();
+    }
+}
