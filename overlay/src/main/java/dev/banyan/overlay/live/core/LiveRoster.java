@@ -72,7 +72,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
                 continue;
             }
             if (isNewer(next)) {
-                beginMove(former, node, Map.of());
+                beginMove(former, node, new TreeMap<>());
             } else if (next.number() < memberRecord(node).orElseThrow().number()) {
                 // The former parent has moved too, before noticing that the member left it.
                 beginMove(child, node, parentsIn(memberRecords));
