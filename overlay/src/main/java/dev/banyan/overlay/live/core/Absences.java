@@ -1,5 +1,6 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.LinkedHashSet;
 import java.util.TreeSet;
 import java.util.List;
 import dev.banyan.tree.protocol.NodeId;
@@ -26,6 +27,7 @@ final class Absences {
 
     private static final int ROOTS_MAX = 64;
 
+    /** The first two are in {@link LiveState#elapsedNanos}. */
     private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
 
     private final LiveState state;
@@ -46,6 +48,12 @@ final class Absences {
     private long reviewNanos = Long.MAX_VALUE;
     private long farewellNanos = Long.MAX_VALUE;
     private long parentSinceNanos;
+    private long pauseStartNanos = LiveState.NEVER;
+    private long pauseEndNanos = LiveState.NEVER;
+
+    /** When the former parent was last heard. */
+    private long heardNanos = Long.MAX_VALUE;
+
     private @Nullable PeerLink parent;
     private @Nullable PeerLink coveredBy;
     private int ownEvictions;
@@ -61,7 +69,7 @@ final class Absences {
     void rootChanged() {
         if (state.root) {
             dropDelivered();
-            rootSinceNanos = state.nowNanos;
+            rootSinceNanos = state.elapsedNanos();
             reviewNanos = state.nowNanos;
             missRoot(state.self);
             return;
@@ -79,6 +87,18 @@ final class Absences {
         absent.put(state.self, new Absence(since, forgotten >= since ? forgotten : LiveState.NEVER, state.nowNanos));
         state.involved = true;
         parent = null;
+    }
+
+    /** This node has not run for so long. After a long pause, every root that missed it may have been replaced. */
+    void paused(long nanos) {
+        if (coverage == null || nanos <= state.settings.orphanGrace().toNanos()) {
+            return;
+        }
+        pauseEndNanos = state.elapsedNanos();
+        pauseStartNanos = pauseEndNanos - nanos;
+        if (nanos > state.settings.retain().toNanos() / 2) {
+            interruptSubtree();
+        }
     }
 
     void leave() {
@@ -122,7 +142,7 @@ final class Absences {
     /** This node has dropped the only trace of some messages. */
     private void lostHere() {
         state.involved = true;
-        note(state.self, new Absence(state.nowNanos, state.nowNanos, state.nowNanos));
+        note(state.self, new Absence(state.elapsedNanos(), state.elapsedNanos(), state.nowNanos));
     }
 
     /** The root has evicted these members. */
@@ -159,7 +179,7 @@ final class Absences {
     }
 
     private void miss(NodeId member) {
-        note(member, new Absence(state.nowNanos, LiveState.NEVER, state.nowNanos));
+        note(member, new Absence(state.elapsedNanos(), LiveState.NEVER, state.nowNanos));
     }
 
     private void missRoot(NodeId next) {
@@ -175,8 +195,8 @@ final class Absences {
     void told(RecoveryMessage.Absent message) {
         long forgotten = message.forgottenAgeNanos() == RecoveryMessage.AGE_NANOS_MAX
                 ? LiveState.NEVER
-                : state.nowNanos - message.forgottenAgeNanos();
-        note(message.member(), new Absence(state.nowNanos - message.ageNanos(), forgotten, state.nowNanos));
+                : state.elapsedNanos() - message.forgottenAgeNanos();
+        note(message.member(), new Absence(state.elapsedNanos() - message.ageNanos(), forgotten, state.nowNanos));
     }
 
     private void note(NodeId member, Absence absence) {
@@ -190,8 +210,11 @@ final class Absences {
             lostHere();
             return;
         }
-        absent.put(member, merged);
-        reviewNanos = state.nowNanos;
+        // Every member reports a replaced root, and a review takes time in proportion to the group.
+        if (absent.put(member, merged) == null) {
+            reviewNanos = state.nowNanos;
+        }
+        reviewNanos = Math.min(reviewNanos, deadlineNanos(merged));
         passOn(member, merged);
     }
 
@@ -211,7 +234,8 @@ final class Absences {
 
     /** Called before a child's report is applied. */
     void reporting(PeerLink child, LiveFrame.Report report) {
-        if (!child.covered) {
+        // A child names itself again when it falls back to this link from a newer one.
+        if (!child.covered || (!report.memberRecords().isEmpty() && report.memberRecords().get(0).node().equals(child.peer))) {
             child.covered = true;
             tell(child);
         }
@@ -232,7 +256,7 @@ final class Absences {
         reportIfLate(from, message.root());
         coveredBy = from;
         missRoot(message.root());
-        coverageLossNanos = state.nowNanos - message.lossAgeNanos();
+        coverageLossNanos = state.elapsedNanos() - message.lossAgeNanos();
         adopt(new RecoveryMessage.Coverage(message.root(), message.partial(), message.ended(), message.losses(), 0));
     }
 
@@ -244,8 +268,20 @@ final class Absences {
             return;
         }
         boolean replaced = !known.root().equals(root) && !known.root().equals(state.self);
-        if (replaced && state.nowNanos - former.lastFrameNanos > state.settings.orphanGrace().toNanos()) {
-            note(state.self, new Absence(former.lastFrameNanos, LiveState.NEVER, state.nowNanos));
+        long graceNanos = state.settings.orphanGrace().toNanos();
+        // Frames that are read right after a pause may have been sent at its start.
+        heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos ? Math.min(former.lastFrameNanos, pauseStartNanos) : former.lastFrameNanos;
+        if (replaced && state.elapsedNanos() - heardNanos > graceNanos) {
+            note(state.self, new Absence(heardNanos, LiveState.NEVER, state.nowNanos));
+        }
+    }
+
+    /** A new parent may have dropped streams from this node's absence that the root still has. */
+    void told(PeerLink from, RecoveryMessage.Dropped message) {
+        if (from == state.parent
+                && state.elapsedNanos() - message.ageNanos() >= heardNanos
+                && state.covering(message.topic()).stream().anyMatch(topic -> topic.synced && topic.audience().members() > 0 && !from.synced.contains(topic.name))) {
+            interrupt(new RecoveryMessage.Interrupted(Optional.empty(), message.topic(), LiveFrame.Report.HEIGHT_MAX));
         }
     }
 
@@ -343,15 +379,17 @@ final class Absences {
         reviewNanos = Long.MAX_VALUE;
         TreeSet<String> names = new TreeSet<>(List.of(state.self.name()));
         if (!absent.isEmpty()) {
+            LinkedHashSet<String> absentNames = new LinkedHashSet<>();
+            absent.keySet().forEach(member -> absentNames.add(member.name()));
             roster.memberRecords().stream()
                     .map(LiveMembershipRecord::node)
-                    .filter(roster::isPresent)
+                    .filter(member -> absentNames.contains(member.name()) && roster.isPresent(member))
                     .forEach(member -> names.add(member.name()));
         }
         overdue.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
         absent.entrySet().removeIf(entry -> settleIfBack(entry.getKey(), entry.getValue()));
         new LinkedHashMap<>(absent).forEach((member, absence) -> {
-            long deadline = Math.max(absence.sinceNanos() + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
+            long deadline = deadlineNanos(absence);
             boolean restarted = names.contains(member.name());
             if (restarted || state.nowNanos >= deadline) {
                 absent.remove(member);
@@ -366,6 +404,10 @@ final class Absences {
         while (overdue.size() > state.settings.departedLimit()) {
             overdue.remove(overdue.keySet().iterator().next());
         }
+    }
+
+    private long deadlineNanos(Absence absence) {
+        return Math.max(absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
     }
 
     private boolean settleIfBack(NodeId member, Absence absence) {
@@ -384,7 +426,7 @@ final class Absences {
 
     private void lose() {
         losses++;
-        lossNanos = state.nowNanos;
+        lossNanos = state.elapsedNanos();
     }
 
     long nextWakeNanos() {

@@ -65,7 +65,7 @@ final class Announcer {
     }
 
     void tellHistory(StreamState stream, PeerLink link) {
-        state.send(link, stream.history(state.nowNanos));
+        state.send(link, stream.history(state.elapsedNanos()));
     }
 
     /** Tells a neighbour of an archived stream. */
@@ -74,19 +74,13 @@ final class Announcer {
             state.send(
                     link,
                     new RecoveryMessage.Retained(
-                            stream.history(state.nowNanos), stream.lastOfAll, stream.endCause, state.age(stream.retiredNanos)));
+                            stream.history(state.elapsedNanos()), stream.lastOfAll, stream.endCause, state.age(stream.retiredNanos)));
         }
     }
 
     /** Tells the parent, and the children that want its topic. */
     void offerToNeighbours(StreamState stream, @Nullable PeerLink except) {
-        List<TopicState> wanted = state.patterns.covering(stream.id.topic());
-        for (PeerLink link : state.links.values()) {
-            if (link != except
-                    && (link == state.parent || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number)))) {
-                offer(stream, link);
-            }
-        }
+        state.linksFor(state.patterns.covering(stream.id.topic()), except).forEach(link -> offer(stream, link));
     }
 
     private static long shown(StreamState stream) {

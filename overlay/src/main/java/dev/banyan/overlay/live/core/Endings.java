@@ -77,7 +77,7 @@ final class Endings {
 
     private void end(StreamState stream, StreamPosition last, EndCause cause, @Nullable PeerLink from) {
         stream.endAt(last, cause);
-        stream.timeline.reached(last.number(), state.nowNanos);
+        stream.timeline.reached(last.number(), state.elapsedNanos());
         stream.channels.forEach(reports::excludeIfIgnoring);
         state.touch(stream);
         for (Channel channel : stream.channels) {
@@ -281,8 +281,13 @@ final class Endings {
         if (known != null && known.local && !known.retired) {
             return;
         }
+        if (known == null && state.archive.droppedClosed(id)) {
+            // Archiving it again would evict the next stream on offer, and so on through the whole archive.
+            state.linksFor(state.patterns.covering(id.topic()), from).forEach(link -> state.send(link, retained));
+            return;
+        }
         StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
-        stream.timeline.merge(retained.history(), state.nowNanos);
+        stream.timeline.merge(retained.history(), state.elapsedNanos());
         boolean isNewSource = addSource(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.retired) {

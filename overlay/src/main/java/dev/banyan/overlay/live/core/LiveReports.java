@@ -62,6 +62,7 @@ final class LiveReports {
         links++;
         state.involved |= toldAtAll;
         PeerLink parent = Objects.requireNonNull(state.parent);
+        state.earlyDrops.offer(null, parent);
         state.archive.offered().forEach(stream -> announcer.offer(stream, parent));
         toldAtAll = false;
         roster.reportAllAnew();
@@ -189,7 +190,7 @@ final class LiveReports {
                 channel.reported = true;
                 channel.least = extent.least();
                 channel.most = extent.most();
-                channel.stream.timeline.reached(extent.most().number(), state.nowNanos);
+                channel.stream.timeline.reached(extent.most().number(), state.elapsedNanos());
                 channel.demoted = extent.demoted();
                 channel.stream.publisherSaidBelow(channel, extent.published());
                 channel.excluded &= !isAbreast(channel);

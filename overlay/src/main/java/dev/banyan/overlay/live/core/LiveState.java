@@ -1,5 +1,7 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.Optional;
+import java.util.Collection;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
@@ -78,6 +80,7 @@ final class LiveState {
     long subscriptionSerial;
 
     final Archive archive = new Archive(this);
+    final EarlyDrops earlyDrops = new EarlyDrops(this);
 
     /** Subscriptions that may be able to start more streams. */
     final LinkedHashSet<SubscriptionState> catchingUp = new LinkedHashSet<>();
@@ -91,7 +94,12 @@ final class LiveState {
     /** So often this node began to speak as root. */
     private long ownTerms;
 
+    /** The node's clock, which omits its pauses. For timeouts. */
     long nowNanos;
+
+    /** The time that {@link #nowNanos} omits. */
+    long pausedNanos;
+
     private final Effects<LiveEffect> effects = new Effects<>();
 
     LiveState(NodeId self, LiveSettings settings) {
@@ -112,12 +120,29 @@ final class LiveState {
         send(link, new LiveFrame.Recovery(message));
     }
 
+    /** The parent, and the children that want one of these topics or patterns. */
+    List<PeerLink> linksFor(Collection<TopicState> wanted, @Nullable PeerLink except) {
+        return links.values().stream()
+                .filter(link -> link != except && (link == parent || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number))))
+                .toList();
+    }
+
+    /** The known topics and patterns that cover a topic; without one, all. */
+    Collection<TopicState> covering(Optional<String> topic) {
+        return topic.isPresent() ? patterns.covering(topic.get()) : topics.values();
+    }
+
     boolean isOpen(PeerLink link) {
         return links.containsKey(link.number);
     }
 
+    /** Monotonic time including pauses. For every time that is sent as an age, or compared with one. */
+    long elapsedNanos() {
+        return nowNanos + pausedNanos;
+    }
+
     long age(long thenNanos) {
-        return age(thenNanos, nowNanos);
+        return age(thenNanos, elapsedNanos());
     }
 
     static long age(long thenNanos, long nowNanos) {

@@ -8,7 +8,7 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
         if (stream == null) {
             link.history = message;
         } else if (!stream.local) {
-            stream.timeline.merge(message, state.nowNanos);
+            stream.timeline.merge(message, state.elapsedNanos());
         }
     }
 
@@ -56,5 +56,11 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
         if (!link.isChild()) {
             parts.absences().interrupt(message);
         }
+    }
+
+    @Override
+    public void dropped(RecoveryMessage.Dropped message) {
+        state.earlyDrops.told(link, message);
+        parts.absences().told(link, message);
     }
 }

@@ -37,7 +37,11 @@ final class SubscriptionState extends Outlet {
     /** Orders the subscriptions of this node by age. */
     final long serial;
 
+    /** In {@link LiveState#elapsedNanos}. */
     long readyNanos;
+
+    /** No parent confirmed its readiness, so it may yet learn of {@link EarlyDrops}. */
+    boolean readyAtRoot;
 
     private final LiveSettings settings;
     private final MessageTurns turns;
@@ -69,7 +73,8 @@ final class SubscriptionState extends Outlet {
 
     void becomeReady(LiveState state) {
         ready = true;
-        readyNanos = state.nowNanos;
+        readyAtRoot = state.root;
+        readyNanos = state.elapsedNanos();
         for (TopicState covered : topic.covered()) {
             for (StreamState stream : covered.streams.values()) {
                 if (!cursors.containsKey(stream.id)) {
