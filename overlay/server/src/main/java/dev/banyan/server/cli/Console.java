@@ -1,5 +1,7 @@
 package dev.banyan.server.cli;
 
+import java.util.function.LongSupplier;
+import java.io.FileInputStream;
 import dev.banyan.server.cli.text.Format;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -37,6 +39,7 @@ public final class Console {
     private final PrintStream err;
     private final Features features;
     private final BooleanSupplier outIsPipe;
+private final LongSupplier unreadBytes;
     private volatile boolean progressShown;
 
     /**
@@ -71,10 +74,11 @@ public final class Console {
     }
 
     public Console(OutputStream out, OutputStream err, Features features) {
-        this(out, err, features, () -> false);
+        this(out, err, features, () -> false, () -> 0);
     }
 
-    private Console(OutputStream out, OutputStream err, Features features, BooleanSupplier outIsPipe) {
+    private Console(OutputStream out, OutputStream err, Features features, BooleanSupplier outIsPipe, LongSupplier unreadBytes) {
+this.unreadBytes = unreadBytes;
         this.out = new PrintStream(out, true, features.charset());
         this.err = new PrintStream(err, true, features.charset());
         this.features = features;
@@ -83,23 +87,37 @@ public final class Console {
 
     /** The console of this process. */
     public static Console ofProcess() {
+FileInputStream stdout = new FileInputStream(FileDescriptor.out);
         return new Console(
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
                 Features.of(System.getProperties(), System.getenv()),
-                Console::stdoutIsPipe);
+                () -> stdoutType() == PIPE || stdoutType() == SOCKET, () -> unreadBytes(stdout));
     }
 
-    private static boolean stdoutIsPipe() {
-        try {
-            int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
-            return type == PIPE || type == SOCKET;
-        } catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
-            return false;
-        }
-    }
+    private static int stdoutType() {
+try {
+return (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
+} catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
+return 0;
+}
+}
 
-    /** Returns whether stdout is a terminal. */
+/** Linux reports the content of a pipe at both of its ends. */
+private static long unreadBytes(FileInputStream stdout) {
+try {
+return stdoutType() == PIPE ? stdout.available() : 0;
+} catch (IOException unknown) {
+return 0;
+}
+}
+
+/** Returns the number of bytes that the reader of stdout has not read; 0 unless it is a pipe whose content the system reports. */
+public long unreadBytes() {
+return unreadBytes.getAsLong();
+}
+
+/** Returns whether stdout is a terminal. */
     public boolean outIsTerminal() {
         return features.outTerminal();
     }

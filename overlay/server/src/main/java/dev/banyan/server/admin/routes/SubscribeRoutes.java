@@ -114,6 +114,10 @@ throw new BadRequestException(String.valueOf(e.getMessage()));
 private Source<SubscriptionEvent, Subscription> source(TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
 if (query.choice("pattern", "false", "true").equals("false")) {
 access.checkSubscribe(topic);
+// The mistake would bind the name to a topic that nobody publishes.
+if (options.durableName().isPresent() && query.text("pattern").isEmpty() && topic.matches("(.*\\.)?[*>](\\..*)?")) {
+throw new BadRequestException(BadRequestException.quoted(topic) + " has a wildcard; add --pattern, or the parameter pattern=true");
+}
 return backend.subscribe(topic, options).map(delivery -> SubscriptionEvent.of(delivery, null));
 }
 try {

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.messaging;
 
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import java.time.Instant;
 import java.util.HashMap;
@@ -46,6 +47,11 @@ public final class SubscribeCommand implements Runnable {
 /** A busy durable subscription acknowledges after this many lines. */
 private static final int ACK_EVERY = 512;
 
+/** How long the reader of a pipe may pause while the subscription is idle, and at its end. */
+private static final Duration IDLE_PAUSE = Duration.ofMillis(3);
+
+private static final Duration FINAL_PAUSE = Duration.ofSeconds(10);
+
     private final Console console;
 
     /** The policies for a slow subscriber. */
@@ -64,7 +70,7 @@ private static final int ACK_EVERY = 512;
 @Option(names = "--pattern", description = "Subscribe to all topics that match TOPIC: '*' matches one token between dots, and a final '>' one or more. --json shows the topic of each message.")
 private boolean pattern;
 
-@Option(names = "--durable", paramLabel = "NAME", description = "Continue where the last subscription of this name stopped on this node; --from applies only to the first. A message counts as processed once it is written to stdout, and may be repeated after a failure.")
+@Option(names = "--durable", paramLabel = "NAME", description = "Continue where the last subscription of this name stopped on this node; --from applies only to the first. A message counts as processed once it is written to stdout or, with a pipe, read from it, and may be repeated after a failure.")
 private @Nullable String durable;
 
     @Option(
@@ -96,9 +102,7 @@ private @Nullable String durable;
     /** The number of messages still to print. */
     private long left;
 
-/** The {@code ack} value of the last line that was written out, until the node has it. */
-private @Nullable String written;
-
+private final PrintedEvents printed;
 private long lines;
 
     @Mixin
@@ -110,6 +114,7 @@ private long lines;
 
     public SubscribeCommand(Console console) {
         this.console = console;
+this.printed = new PrintedEvents(console::unreadBytes);
     }
 
     @Override
@@ -124,7 +129,10 @@ if (count < 1) {
         left = count;
         Map<String, String> parameters = parameters(start);
 TopicClient client = node.client().topics();
-boolean ended = client.subscribe(topic, parameters).forEach(line -> handle(client, line), () -> tryAcknowledge(client));
+boolean ended = client.subscribe(topic, parameters).forEach(line -> handle(client, line), () -> {
+printed.awaitReader(IDLE_PAUSE);
+tryAcknowledge(client);
+});
 if (!ended) {
             return;
         }
@@ -140,7 +148,7 @@ if (!ended) {
 Map<String, String> parameters = new HashMap<>(Map.of("from", start, "slow", slow.name()));
 if (pattern) {
 parameters.put("pattern", "true");
-} else if (topic.matches("(.*\\.)?[*>](\\..*)?")) {
+} else if (durable == null && topic.matches("(.*\\.)?[*>](\\..*)?")) {
 console.note("banyan: '" + topic + "' is taken as the name of one topic; add --pattern for wildcards");
 }
 if (durable != null) {
@@ -155,9 +163,12 @@ TopicLine event = Json.read(line, TopicLine.class);
 left -= show(event, line);
 boolean failed = console.outFailed();
 if (!failed && event.ack() != null) {
-written = event.ack();
+printed.add(event.ack());
 }
 if (failed || left == 0) {
+if (!failed && !printed.awaitReader(FINAL_PAUSE)) {
+console.note("banyan: warning: the last messages have not been read from stdout, and will be delivered again");
+}
 acknowledge(client, true);
 return false;
 }
@@ -168,10 +179,7 @@ return true;
 }
 
 private void acknowledge(TopicClient client, boolean end) {
-if (durable != null && written != null) {
-client.acknowledge(topic, durable, written, end);
-written = null;
-}
+printed.acknowledge(ack -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end));
 }
 
 /** The next line or keep-alive causes another attempt. If the subscription has ended, its stream says why. */
@@ -180,6 +188,13 @@ try {
 acknowledge(client, false);
 } catch (CommandFailedException e) {
 console.note("banyan: warning: the position was not saved: " + e.getMessage());
+}
+}
+
+private void print(String line) {
+console.print(line);
+if (!console.outFailed()) {
+printed.printed(line);
 }
 }
 
@@ -192,9 +207,9 @@ private int show(TopicLine event, String line) {
         if (json && !message && count == 1) {
             console.note(line);
         } else if (json) {
-            console.print(line);
+            print(line);
         } else if (message) {
-            console.print(event.value() != null ? event.value() : Objects.requireNonNullElse(event.base64(), ""));
+            print(event.value() != null ? event.value() : Objects.requireNonNullElse(event.base64(), ""));
         } else if (TopicLine.READY.equals(event.type())) {
             console.note("banyan: subscribed to " + topic);
         } else if (TopicLine.REPLAYED.equals(event.type())) {

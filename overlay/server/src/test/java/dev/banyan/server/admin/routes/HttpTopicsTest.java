@@ -229,6 +229,15 @@ Files.move(aside, names);
 }
 
 @Test
+void aForgottenPatternOptionDoesNotBindADurableName() {
+post(200, request("d.wild.x/messages?ack=stored"), "1");
+String command = "subscribe d.wild.> --durable wild --from earliest --count 1";
+
+assertThat(node.run(ExitCode.FAILED, command).err()).contains("add --pattern");
+assertThat(node.run(ExitCode.OK, command + " --pattern").out()).isEqualTo("1\n");
+}
+
+@Test
 void theCommandContinuesAfterTheLastMessageThatItWroteOut() {
 post(200, request("d.command/batch?ack=stored"), IntStream.rangeClosed(1, 5002).mapToObj(i -> "{\"value\":\"" + i + "\"}").collect(Collectors.joining(",", "{\"messages\":[", "]}")));
 assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --from earliest --count 5000").out()).hasLineCount(5000).endsWith("\n5000\n");
