@@ -117,7 +117,7 @@ Buffered buffered = oldest.next();
 if (!buffered.pinned()) {
 count(buffered, -1);
 oldest.remove();
-gapReason = GapReason.SLOW;
+
 }
 }
 }
@@ -156,7 +156,7 @@ void giveUpTo(long number) {
 skipTo(Math.min(number, optionalUpTo));
 if (number > sent) {
 announce();
-output.listener.gap(id, new StreamPosition(number, 0), gapReason);
+output.listener.gap(id, new StreamPosition(number, 0), stored ? GapReason.RELEASED : gapReason);
 moveTo(number);
 }
 }

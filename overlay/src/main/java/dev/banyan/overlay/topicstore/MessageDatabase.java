@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
+import java.util.HashMap;
+import java.util.Comparator;
 import dev.banyan.overlay.status.DurableReport;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -155,12 +157,25 @@ closed |= update.closed();
 if (messages == 0 && last == before.last() && closed == before.closed()) {
 return;
 }
-// Following the clock, revisions do not repeat after the file is restored from a backup.
-long revision = Math.max(counter("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
-raise("revision", revision);
+long revision = nextRevision(nowMillis);
 addBytes(bytes);
 
 sql.update("UPDATE streams SET revision = ?, synced = ?, last = ?, closed = ?, micros = ?, messages = messages + ?, bytes = bytes + ? WHERE id = ?", revision, synced.encode(), last, closed, micros,  messages, bytes, row.id());
+}
+
+/** Following the clock, revisions do not repeat after the file is restored from a backup. */
+private long nextRevision(long nowMillis) throws SQLException {
+long revision = Math.max(counter("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
+raise("revision", revision);
+return revision;
+}
+
+/** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
+void recordUnknownLoss(long nowMillis) throws SQLException {
+sql.transaction(() -> {
+raise("forgotten-revision", nextRevision(nowMillis));
+raise("forgotten-micros", TimeUnit.MILLISECONDS.toMicros(nowMillis));
+});
 }
 
 private void delete(ChunkRow chunk) throws SQLException {
@@ -194,6 +209,7 @@ List<TopicFilter> patterns = request.keys().stream().flatMap(key -> Stream.ofNul
 
 List<StreamRow> rows = sql.query("SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?", StreamRow::read, request.afterRevision(), ROWS_MAX);
 List<StreamSummary> listed = new ArrayList<>();
+Map<StreamKey, Long> arrivals = new HashMap<>();
 long revision = request.afterRevision();
 long bytes = 0;
 for (int i = 0; i < rows.size() && bytes < RESPONSE_BYTES; i++) {
@@ -206,8 +222,11 @@ if ((request.keys().contains(topic) || patterns.stream().anyMatch(pattern -> pat
 boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
 listed.add(inline ? summary.with(chunks(row.id(), 1, summary.last())) : summary);
 bytes += inline ? row.bytes() : 0;
+arrivals.put(summary.stream(), sql.number("SELECT id FROM chunks WHERE stream = ? ORDER BY last DESC LIMIT 1", row.id()));
 }
 }
+// Closing a publisher changes its revision, but should not move its messages behind later ones.
+listed.sort(Comparator.comparing(summary -> arrivals.getOrDefault(summary.stream(), 0L)));
 return new StoreMessage.Page(listed, revision, rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES, counter("forgotten-revision"), counter("forgotten-micros"), epoch);
 }
 

@@ -29,7 +29,7 @@ return true;
 }
 
 /**
- * Lists the streams that have changed after a revision, in that order.
+ * Lists the streams that have changed after a revision. Within a page, they are in the order of their last messages.
  *
  * @param keys topic names, or keys of patterns
  * @param sinceMicros omits streams whose messages are all older, except those of the publishers in {@code always}

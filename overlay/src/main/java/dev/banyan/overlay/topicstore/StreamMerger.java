@@ -120,14 +120,15 @@ if (position.isFinished(key.publisher())) {
 return;
 }
 boolean stored = !context.catalog.of(key.topic()).isEmpty();
-boolean isNew = position.find(key.publisher()) == null;
+Bookmark known = position.find(key.publisher());
+boolean isNew = known == null;
 if (isNew && stored && !output.acknowledges && due.size() > BACKLOG_MAX) {
 listing.hurry();
 return;
 }
 long before = fromNumber == LiveEffect.StreamStarted.GO_ON ? 0 : fromNumber - 1;
 boolean byNumber = !start.isLatest() && start.number() > 1;
-MergedStream stream = stream(position.bookmark(key, byNumber || !stored ? before : 0));
+MergedStream stream = stream(known != null ? known : position.bookmark(key, byNumber || !stored ? before : 0));
 stream.live = true;
 stream.lost = false;
 if (isNew) {
@@ -154,7 +155,7 @@ void ended(StreamKey key, EndCause cause) {
 update(key, stream -> {
 stream.live = false;
 stream.lost = cause == EndCause.LOST;
-position.bookmark(key, 0).closed |= cause == EndCause.CLOSED;
+stream.bookmark.closed |= cause == EndCause.CLOSED;
 });
 }
 

@@ -54,6 +54,7 @@ private boolean maintaining;
 private long maintainedNanos;
 
 // On the disk thread.
+private UnwrittenUpdates unwritten = new UnwrittenUpdates();
 private final List<Waiter> waiters = new ArrayList<>();
 private final Map<StreamKey, FailedWrite> failedWrites = new LinkedHashMap<>();
 
@@ -135,8 +136,13 @@ host.loop().execute(() -> batch.forEach(write -> write.done().accept(synced)));
 
 private boolean tryWrite(List<StoreUpdate> updates) {
 try {
-database.write(updates, host.millis());
-if (updates.stream().anyMatch(update -> !update.chunks().isEmpty())) {
+if (unwritten.hasOverflowed()) {
+database.recordUnknownLoss(host.millis());
+}
+List<StoreUpdate> all = unwritten.followedBy(updates);
+database.write(all, host.millis());
+unwritten = new UnwrittenUpdates();
+if (all.stream().anyMatch(update -> !update.chunks().isEmpty())) {
 failure = "";
 }
 return true;
@@ -144,6 +150,8 @@ return true;
 String cause = report(e);
 interrupted();
 for (StoreUpdate update : updates) {
+// Another kind of failure may be caused by the update, and would recur with every write.
+unwritten.add(e instanceof SQLException ? update : StoreUpdate.reached(update.stream(), update.last(), update.closed()));
 failedWrites.merge(update.stream(), new FailedWrite(update.last(), cause), (one, other) -> one.upTo() > other.upTo() ? one : other);
 if (failedWrites.size() > FAILED_STREAMS_MAX) {
 failedWrites.remove(failedWrites.keySet().iterator().next());
@@ -204,6 +212,9 @@ maintaining = due;
 maintainedNanos = host.nanos();
 if (due) {
 access(stored -> {
+if (!unwritten.isEmpty()) {
+tryWrite(List.of());
+}
 waiters.removeIf(this::answer);
 return stored.expire(host.millis(), MessageDatabase.TOMBSTONES_MAX);
 }, this::maintain, cause -> maintain(false));

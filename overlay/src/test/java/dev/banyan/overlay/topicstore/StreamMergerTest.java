@@ -184,6 +184,45 @@ merger.noticeAcknowledged();
 assertThat(position.owesNotice).isTrue();
 }
 
+@Test
+void whatAFullDiskRefusedIsStoredLaterOrBecomesAGap() throws Exception {
+rig.connections.get("a").script("PRAGMA max_page_count = 1");
+rig.write("a", List.of(StoreUpdate.received(stream(1), chunk(1, 1, UnwrittenUpdates.BYTES_MAX)), StoreUpdate.received(stream(2), chunk(1, 1))));
+rig.connections.get("a").script("PRAGMA max_page_count = 1000");
+rig.pass(A_PASS);
+rig.repair("b", "a");
+
+subscribe(ALL);
+
+assertThat(heard).containsExactly("1:gap to 1", "2:1", "replayed");
+}
+
+@Test
+void tooManyPublishersDuringAFullDiskAreAnInterruption() throws Exception {
+rig.connections.get("a").script("PRAGMA max_page_count = 1");
+rig.write("a", IntStream.rangeClosed(1, UnwrittenUpdates.STREAMS_MAX + 1).mapToObj(number -> StoreUpdate.reached(stream(number), 1, true)).toList());
+rig.connections.get("a").script("PRAGMA max_page_count = 1000");
+rig.pass(A_PASS);
+
+subscribe(ALL, new StartAt(1), 0);
+
+assertThat(heard).containsExactly("interrupted");
+}
+
+@Test
+void closingAPublisherDoesNotMoveItsMessagesBehindLaterOnes() {
+rig.store("a", 1, chunk(1, 1));
+rig.store("a", 2, chunk(1, 1));
+rig.write("a", List.of(StoreUpdate.reached(stream(1), 1, true)));
+subscribe(ALL.withDurableName("n"));
+merger.started(stream(1), 1);
+merger.ended(stream(1), EndCause.CLOSED);
+
+subscribe(ALL.withDurableName("n"));
+
+assertThat(heard).containsExactly("1:1", "2:1", "replayed", "1:1", "2:1", "replayed");
+}
+
 private void expireTwoStreams() {
 rig.store("a", 1, chunk(1, 5));
 rig.store("a", 2, chunk(1, 2));
