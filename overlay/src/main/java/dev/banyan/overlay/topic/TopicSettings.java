@@ -65,6 +65,6 @@ public record TopicSettings(
                 unfinished,
                 message,
                 live.receiptLimit(),
-                live.tombstoneLimit(), DurableSettings.from(topic, message));
+                live.tombstoneLimit(), DurableSettings.from(topic, message, live.retain()));
     }
 }

@@ -33,6 +33,7 @@ private static final int RESPONSE_BYTES = 256 << 10;
 private static final int INLINE_BYTES_MAX = 4 << 10;
 private static final int ROWS_MAX = 512;
 private static final int FREE_PAGES_MAX = 1024;
+private static final long HEARTBEAT_MILLIS = 10_000;
 
 private static final String SCHEMA = """
     CREATE TABLE counters (name TEXT PRIMARY KEY, value INTEGER) WITHOUT ROWID;
@@ -170,6 +171,21 @@ raise("revision", revision);
 return revision;
 }
 
+private long outages(long nowMillis) throws SQLException {
+long alive = counter("alive");
+return counter("outages") + (alive > 0 && nowMillis - alive > Math.max(2 * HEARTBEAT_MILLIS, settings.outageMax().toMillis()) ? 1 : 0);
+}
+
+/** Records that the store is running. A long time without a successful call counts as an outage. */
+void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
+if (interrupted || Math.abs(nowMillis - counter("alive")) >= HEARTBEAT_MILLIS) {
+sql.transaction(() -> {
+raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
+sql.update("REPLACE INTO counters VALUES ('alive', ?)", nowMillis);
+});
+}
+}
+
 /** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
 void recordUnknownLoss(long nowMillis) throws SQLException {
 sql.transaction(() -> {
@@ -204,7 +220,7 @@ sql.script("PRAGMA incremental_vacuum(" + FREE_PAGES_MAX + "); PRAGMA wal_checkp
 return old.size() == ROWS_MAX;
 }
 
-StoreMessage.Page list(StoreMessage.ListStreams request, long epoch) throws SQLException {
+StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
 List<TopicFilter> patterns = request.keys().stream().flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key))).toList();
 
 List<StreamRow> rows = sql.query("SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?", StreamRow::read, request.afterRevision(), ROWS_MAX);
@@ -227,7 +243,7 @@ arrivals.put(summary.stream(), sql.number("SELECT id FROM chunks WHERE stream = 
 }
 // Closing a publisher changes its revision, but should not move its messages behind later ones.
 listed.sort(Comparator.comparing(summary -> arrivals.getOrDefault(summary.stream(), 0L)));
-return new StoreMessage.Page(listed, revision, rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES, counter("forgotten-revision"), counter("forgotten-micros"), epoch);
+return new StoreMessage.Page(listed, revision, rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES, counter("forgotten-revision"), counter("forgotten-micros"), new StoreEpoch(run, outages(nowMillis)));
 }
 
 StoreMessage.Content read(StoreMessage.Read request) throws SQLException {

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
+import java.util.OptionalLong;
 import java.util.HashMap;
 import java.util.Set;
 import java.util.Collection;
@@ -28,9 +29,9 @@ private static final int CURSORS_MAX = 1024;
  * The progress of listing one store.
  *
  * @param forgotten the {@link StoreMessage.Page#forgottenRevision} that has been accounted for
- * @param epoch the {@link StoreMessage.Page#epoch} at the last {@link ReadPosition#confirmEpochs}; 0 before that
+ * @param epoch the {@link StoreMessage.Page#epoch} at the last {@link ReadPosition#confirmEpochs}; null before that
  */
-record StoreCursor(long store, long revision,  long forgotten, long epoch) {}
+record StoreCursor(long store, long revision,  long forgotten, @Nullable StoreEpoch epoch) {}
 
 record SavedBookmark(StreamKey stream, long done, long known, boolean closed, boolean early) {}
 
@@ -51,7 +52,7 @@ boolean dirty;
 private final Map<PublisherId, Long> starts;
 private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 /** The latest epochs of the stores that have a cursor. */
-private final Map<Long, Long> epochs = new HashMap<>();
+private final Map<Long, StoreEpoch> epochs = new HashMap<>();
 
 private final Map<PublisherId, Bookmark> bookmarks = new LinkedHashMap<>();
 private final FinishedPublishers finished = new FinishedPublishers();
@@ -120,7 +121,7 @@ return bookmark;
 }
 
 private StoreCursor cursor(long store) {
-return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, 0));
+return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, null));
 }
 
 StoreMessage.ListStreams nextPage(long store, boolean withContent) {
@@ -144,14 +145,22 @@ return page.forgottenRevision() > Math.max(before.revision(), before.forgotten()
 
 /** Whether a store has recorded without an interruption from the last {@link #confirmEpochs} until it was last listed. */
 boolean isContinuous(long store) {
-return epochs.getOrDefault(store, -1L) == cursor(store).epoch();
+StoreEpoch confirmed = cursor(store).epoch();
+return confirmed != null && confirmed.equals(epochs.get(store));
+}
+
+/** The number of a store's outages in the same period; empty if it was not listed at both ends. */
+OptionalLong outagesOf(long store) {
+StoreEpoch confirmed = cursor(store).epoch();
+StoreEpoch latest = epochs.get(store);
+return confirmed == null || latest == null ? OptionalLong.empty() : OptionalLong.of(Math.abs(latest.outages() - confirmed.outages()));
 }
 
 /** Records that earlier interruptions of the stores no longer matter, because all that may be missing has been listed or reported. */
 void confirmEpochs() {
 epochs.forEach((store, epoch) -> {
 StoreCursor before = cursor(store);
-dirty |= before.epoch() != epoch;
+dirty |= !epoch.equals(before.epoch());
 cursors.put(store, new StoreCursor(store, before.revision(), before.forgotten(), epoch));
 });
 }

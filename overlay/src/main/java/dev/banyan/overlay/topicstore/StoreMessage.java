@@ -49,12 +49,11 @@ return pattern == null ? key.equals(topic) : pattern.matches(topic);
  * @param revision where the next page starts
  * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
  * @param forgottenMicros their latest publication time
- * @param epoch changes whenever the store may have missed messages without knowing which; never 0
  */
-record Page(List<StreamSummary> streams, long revision, boolean more, long forgottenRevision, long forgottenMicros, long epoch) implements StoreMessage {
+record Page(List<StreamSummary> streams, long revision, boolean more, long forgottenRevision, long forgottenMicros, StoreEpoch epoch) implements StoreMessage {
 @Override
 public boolean answers(StoreMessage request) {
-return request instanceof ListStreams list && streams.stream().allMatch(summary -> list.covers(summary.stream().topic()) && summary.content().stream().allMatch(Chunk::isWellFormed));
+return request instanceof ListStreams list && epoch != null && streams.stream().allMatch(summary -> list.covers(summary.stream().topic()) && summary.content().stream().allMatch(Chunk::isWellFormed));
 }
 }
 

@@ -74,7 +74,9 @@ store.interrupted();
 
 @Override
 public void closed(String reason, boolean failure) {
+if (failure) {
 store.interrupted();
+}
 feed = null;
 if (failure && !reason.equals(lastFailure)) {
 lastFailure = reason;

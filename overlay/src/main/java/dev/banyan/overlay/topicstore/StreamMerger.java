@@ -49,6 +49,7 @@ private boolean lists;
 private boolean firstPass = true;
 private boolean replaying = true;
 private boolean allListed;
+private boolean absenceChecked;
 
 /** Whether an interruption is unreported because the stores are expected to make up for it. */
 private boolean noticeDeferred;
@@ -244,10 +245,16 @@ return context.catalog.of(position.key).stream().anyMatch(store -> store.online(
 private void reportLostStores() {
 List<KnownStore> stores = context.catalog.of(position.key);
 // After its replay, a subscription without a name reports each lapse of live delivery itself.
-if (position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges)) {
+boolean lost = position.forgetStoresExcept(stores) && !isCovered() && (replaying || !output.acknowledges);
+if (lost || (!absenceChecked && wentUnrecorded(stores))) {
 notifyInterruption();
 }
+absenceChecked = true;
+}
 
+/** Whether there may have been a time, while the name was not in use, at which no store recorded its topics. */
+private boolean wentUnrecorded(List<KnownStore> stores) {
+return stores.stream().anyMatch(store -> position.outagesOf(store.id()).orElse(0) > 0) && stores.stream().noneMatch(store -> position.outagesOf(store.id()).orElse(1) == 0 && store.storesAllOf(position.key));
 }
 
 /** As for live streams, a start number does not apply to an open publisher that has not reached it. */

@@ -48,12 +48,14 @@ private final Queue<Write> writes = new ConcurrentLinkedQueue<>();
 
 private volatile String failure = "";
 private volatile boolean closed;
-private volatile long epoch = newEpoch();
+
 private int requestCount;
 private boolean maintaining;
 private long maintainedNanos;
 
 // On the disk thread.
+private long run = ThreadLocalRandom.current().nextLong();
+private boolean interruptionUnsaved;
 private UnwrittenUpdates unwritten = new UnwrittenUpdates();
 private final List<Waiter> waiters = new ArrayList<>();
 private final Map<StreamKey, FailedWrite> failedWrites = new LinkedHashMap<>();
@@ -81,11 +83,21 @@ return database.id();
 
 /** Records that messages may have passed the store unnoticed, so that subscriptions do not rely on it for that time. Any thread. */
 void interrupted() {
-epoch = newEpoch();
+disk.execute(() -> {
+run++;
+interruptionUnsaved = true;
+heartbeat();
+});
 }
 
-private static long newEpoch() {
-return ThreadLocalRandom.current().nextLong(1, Long.MAX_VALUE);
+private void heartbeat() {
+try {
+database.heartbeat(host.millis(), interruptionUnsaved);
+interruptionUnsaved = false;
+} catch (SQLException e) {
+// The next one repeats it, and writes of messages report the state of the disk.
+LOG.debug("cannot record that the store is running: {}", e.getMessage());
+}
 }
 
 /** Why the last write failed; empty if it succeeded. */
@@ -148,7 +160,7 @@ failure = "";
 return true;
 } catch (SQLException | RuntimeException e) {
 String cause = report(e);
-interrupted();
+run++;
 for (StoreUpdate update : updates) {
 // Another kind of failure may be caused by the update, and would recur with every write.
 unwritten.add(e instanceof SQLException ? update : StoreUpdate.reached(update.stream(), update.last(), update.closed()));
@@ -170,7 +182,7 @@ Consumer<String> failed = cause -> response.accept(new StoreMessage.Failed(cause
 if (++requestCount > REQUESTS_MAX) {
 host.loop().execute(() -> failed.accept("it has more than " + REQUESTS_MAX + " requests"));
 } else if (request instanceof StoreMessage.ListStreams list) {
-access(stored -> stored.list(list, epoch), response, failed);
+access(stored -> stored.list(list, run, host.millis()), response, failed);
 } else if (request instanceof StoreMessage.Read read) {
 access(stored -> stored.read(read), response, failed);
 } else if (request instanceof StoreMessage.Confirm confirm) {
@@ -216,7 +228,9 @@ if (!unwritten.isEmpty()) {
 tryWrite(List.of());
 }
 waiters.removeIf(this::answer);
-return stored.expire(host.millis(), MessageDatabase.TOMBSTONES_MAX);
+boolean more = stored.expire(host.millis(), MessageDatabase.TOMBSTONES_MAX);
+heartbeat();
+return more;
 }, this::maintain, cause -> maintain(false));
 }
 }

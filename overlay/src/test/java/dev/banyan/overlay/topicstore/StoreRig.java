@@ -22,6 +22,7 @@ import java.sql.SQLException;
 final class StoreRig implements AutoCloseable {
 static final Duration MAX_AGE = Duration.ofHours(1);
 static final Duration STORE_WAIT = Duration.ofMinutes(10);
+static final Duration OUTAGE_MAX = Duration.ofSeconds(90);
 static final int MAX_BYTES = 1 << 20;
 
 final StoreContext context;
@@ -34,7 +35,7 @@ private long millis = 1_000_000;
 
 StoreRig(Path directory) throws Exception {
 this.directory = directory;
-StoreHost host = new StoreHost("self", Optional.of(directory), new DurableSettings(List.of("orders.>"), MAX_AGE, MAX_BYTES, STORE_WAIT), null, tasks::add, tasks::add, () -> millis * 1_000_000, () -> millis);
+StoreHost host = new StoreHost("self", Optional.of(directory), new DurableSettings(List.of("orders.>"), MAX_AGE, MAX_BYTES, STORE_WAIT, OUTAGE_MAX), null, tasks::add, tasks::add, () -> millis * 1_000_000, () -> millis);
 context = new StoreContext(host, new StoreCatalog(host, unsaved -> {}), (store, request, response) -> stores.get(store.node()).serve(request, answer -> {
 assertThat(answer.answers(request)).isTrue();
 response.accept(answer);

@@ -160,6 +160,24 @@ assertThat(heard).containsExactly("replayed", "interrupted");
 }
 
 @Test
+void anOutageOfAllStoresWhileANameIsAwayIsOneInterruption() {
+pattern = "orders.>";
+subscribe(ALL.withDurableName("n"));
+rig.interrupt("a");
+rig.pass(A_PASS);
+subscribe(ALL.withDurableName("n"));
+assertThat(heard).containsExactly("replayed", "replayed");
+heard.clear();
+
+rig.pass(StoreRig.OUTAGE_MAX.plusSeconds(1));
+subscribe(ALL.withDurableName("n"));
+merger.noticeAcknowledged();
+subscribe(ALL.withDurableName("n"));
+
+assertThat(heard).containsExactly("interrupted", "replayed", "replayed");
+}
+
+@Test
 void erasingAllStoresWhileANameIsAwayIsOneInterruption() throws Exception {
 pattern = "orders.>";
 subscribe(ALL.withDurableName("n"));

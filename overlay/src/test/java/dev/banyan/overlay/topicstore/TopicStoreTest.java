@@ -167,7 +167,7 @@ Path subscribers = Files.createDirectory(directory.resolve("subscribers"));
 Files.writeString(subscribers.resolve("damaged.json"), "{");
 Files.writeString(subscribers.resolve("billing.json"), """
     {"version":1,"key":"orders.eu","sinceMicros":5,"owesNotice":false,"starts":[],
-    "cursors":[{"store":7,"revision":9,"forgotten":0,"epoch":3}],
+    "cursors":[{"store":7,"revision":9,"forgotten":0,"epoch":{"run":3,"outages":1}}],
     "bookmarks":[{"stream":{"topic":"orders.eu","publisher":{"node":"p","life":1,"number":1}},
     "done":2,"known":6,"closed":true,"early":false}],
     "finished":[{"first":{"node":"p","life":1,"number":64},"bits":2}]}""");

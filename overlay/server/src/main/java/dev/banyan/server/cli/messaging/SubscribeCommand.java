@@ -1,5 +1,9 @@
 package dev.banyan.server.cli.messaging;
 
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.server.cli.client.AdminClient;
+import java.util.List;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import java.time.Instant;
@@ -46,6 +50,8 @@ public final class SubscribeCommand implements Runnable {
 
 /** A busy durable subscription acknowledges after this many lines. */
 private static final int ACK_EVERY = 512;
+
+private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
 
 /** How long the reader of a pipe may pause while the subscription is idle, and at its end. */
 private static final Duration IDLE_PAUSE = Duration.ofMillis(3);
@@ -104,6 +110,13 @@ private @Nullable String durable;
 
 private final PrintedEvents printed;
 private long lines;
+private long lastEventNanos;
+private boolean ready;
+
+/** Whether stored messages may still be outstanding. */
+private boolean replays;
+
+private boolean delayExplained;
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
@@ -127,9 +140,12 @@ if (count < 1) {
             throw new ParameterException(spec.commandLine(), "--count must be 1 or more, was " + count);
         }
         left = count;
+replays = durable != null || !start.equals("latest");
+lastEventNanos = System.nanoTime();
         Map<String, String> parameters = parameters(start);
 TopicClient client = node.client().topics();
 boolean ended = client.subscribe(topic, parameters).forEach(line -> handle(client, line), () -> {
+explainDelay();
 printed.awaitReader(IDLE_PAUSE);
 tryAcknowledge(client);
 });
@@ -160,6 +176,9 @@ return parameters;
 /** Returns whether to continue. */
 private boolean handle(TopicClient client, String line) throws IOException {
 TopicLine event = Json.read(line, TopicLine.class);
+lastEventNanos = System.nanoTime();
+ready |= TopicLine.READY.equals(event.type());
+replays &= !TopicLine.REPLAYED.equals(event.type());
 left -= show(event, line);
 boolean failed = console.outFailed();
 if (!failed && event.ack() != null) {
@@ -176,6 +195,27 @@ if (++lines % ACK_EVERY == 0) {
 tryAcknowledge(client);
 }
 return true;
+}
+
+/** Says once why the subscription is not ready, or its replay has not ended. */
+private void explainDelay() {
+if (delayExplained || (ready && !replays) || System.nanoTime() - lastEventNanos < EXPLAIN_AFTER.toNanos()) {
+return;
+}
+delayExplained = true;
+try {
+AdminClient admin = node.client();
+if (!admin.status().place().attached()) {
+console.note("banyan: waiting for this node to join the tree; see 'banyan doctor'");
+} else if (replays) {
+List<String> offline = admin.durableTopics().stores().stream().filter(store -> !store.online()).map(DurableReport.StoringNode::node).toList();
+if (!offline.isEmpty()) {
+console.note("banyan: offline stores: " + Format.names(offline) + "; the replay waits for those of this topic for up to banyan.topic.store-wait");
+}
+}
+} catch (CommandFailedException unknown) {
+// The subscription reports a failure of the node itself.
+}
 }
 
 private void acknowledge(TopicClient client, boolean end) {
