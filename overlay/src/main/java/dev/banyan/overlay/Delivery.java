@@ -13,18 +13,18 @@ public sealed interface Delivery<T> {
     /** Returns the publisher that this element refers to. */
     PublisherId publisher();
 
-/**
- * Returns whether this is the notice that the subscription may have missed messages and cannot know which. The subscription continues. The notice is an
- * empty {@link Gap} of {@link PublisherId#NONE}, so that it reaches every application that handles gaps.
- */
-default boolean marksInterruption() {
-return this instanceof Gap<T> && publisher().equals(PublisherId.NONE);
-}
+    /**
+     * Returns whether this is the notice that the subscription may have missed messages and cannot know which. The subscription continues. The notice is an
+     * empty {@link Gap} of {@link PublisherId#NONE}, so that it reaches every application that handles gaps.
+     */
+    default boolean marksInterruption() {
+        return this instanceof Gap<T> && publisher().equals(PublisherId.NONE);
+    }
 
-/** Returns whether this is the notice that all stored messages have been delivered. It is a {@link PublisherEnded} of {@link PublisherId#NONE}. */
-default boolean marksEndOfReplay() {
-return this instanceof PublisherEnded<T> && publisher().equals(PublisherId.NONE);
-}
+    /** Returns whether this is the notice that all stored messages have been delivered. It is a {@link PublisherEnded} of {@link PublisherId#NONE}. */
+    default boolean marksEndOfReplay() {
+        return this instanceof PublisherEnded<T> && publisher().equals(PublisherId.NONE);
+    }
 
     /**
      * A published message.

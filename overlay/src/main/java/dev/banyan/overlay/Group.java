@@ -319,12 +319,12 @@ public interface Group {
      */
     CompletionStage<Done> leave();
 
-/**
- * Deletes the position of a durable subscriber on this node; see {@link ListenOptions#withDurableName}. Stored messages are not affected.
- *
- * @return whether the name existed; fails with an {@link OverlayException} while a subscription uses it
- */
-default CompletionStage<Boolean> deleteDurableName(String durableName) {
-throw new UnsupportedOperationException("Group.deleteDurableName is not implemented");
-}
+    /**
+     * Deletes the position of a durable subscriber on this node; see {@link ListenOptions#withDurableName}. Stored messages are not affected.
+     *
+     * @return whether the name existed; fails with an {@link OverlayException} while a subscription uses it
+     */
+    default CompletionStage<Boolean> deleteDurableName(String durableName) {
+        throw new UnsupportedOperationException("Group.deleteDurableName is not implemented");
+    }
 }

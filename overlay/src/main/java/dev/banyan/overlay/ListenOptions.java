@@ -1,11 +1,12 @@
 package dev.banyan.overlay;
 
-import java.util.regex.Pattern;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Objects;
-import java.util.function.BiConsumer;
 import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.regex.Pattern;
+
 /**
  * Options for a subscription, including those of {@link SubscribeOptions}. Immutable.
  *
@@ -14,129 +15,131 @@ import java.util.Optional;
  * }</pre>
  */
 public final class ListenOptions {
-private static final Pattern DURABLE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,127}");
+    private static final Pattern DURABLE_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_.-]{0,127}");
 
-private SubscribeOptions basic;
-private Map<PublisherId, Long> processed = Map.of();
-private Optional<Instant> since = Optional.empty();
-private boolean last;
-private Optional<String> durableName = Optional.empty();
-private Optional<BiConsumer<Delivery<?>, Exception>> errorHandler = Optional.empty();
+    private SubscribeOptions basic;
+    private Map<PublisherId, Long> processed = Map.of();
+    private Optional<Instant> since = Optional.empty();
+    private boolean last;
+    private Optional<String> durableName = Optional.empty();
+    private Optional<BiConsumer<Delivery<?>, Exception>> errorHandler = Optional.empty();
 
-private ListenOptions(SubscribeOptions basic) {
-this.basic = Objects.requireNonNull(basic, "options");
-}
+    private ListenOptions(SubscribeOptions basic) {
+        this.basic = Objects.requireNonNull(basic, "options");
+    }
 
-private ListenOptions copy() {
-ListenOptions copy = new ListenOptions(basic);
-copy.processed = processed;
-copy.since = since;
-copy.last = last;
-copy.durableName = durableName;
-copy.errorHandler = errorHandler;
-return copy;
-}
+    private ListenOptions copy() {
+        ListenOptions copy = new ListenOptions(basic);
+        copy.processed = processed;
+        copy.since = since;
+        copy.last = last;
+        copy.durableName = durableName;
+        copy.errorHandler = errorHandler;
+        return copy;
+    }
 
-/** Returns options with this start position and slow policy. */
-public static ListenOptions of(SubscribeOptions options) {
-return new ListenOptions(options);
-}
+    /** Returns options with this start position and slow policy. */
+    public static ListenOptions of(SubscribeOptions options) {
+        return new ListenOptions(options);
+    }
 
-/** Returns options that start with new messages. */
-public static ListenOptions latest() {
-return of(SubscribeOptions.latest());
-}
+    /** Returns options that start with new messages. */
+    public static ListenOptions latest() {
+        return of(SubscribeOptions.latest());
+    }
 
-/** Returns options that start with the newest stored message of each durable topic, and continue with new messages. */
-public static ListenOptions last() {
-ListenOptions options = latest();
-options.last = true;
-return options;
-}
+    /** Returns options that start with the newest stored message of each durable topic, and continue with new messages. */
+    public static ListenOptions last() {
+        ListenOptions options = latest();
+        options.last = true;
+        return options;
+    }
 
-/** Returns options that start with each publisher's first message at or after a time, by the publisher's clock. */
-public static ListenOptions since(Instant time) {
-ListenOptions options = of(SubscribeOptions.from(1));
-options.since = Optional.of(time);
-return options;
-}
+    /** Returns options that start with each publisher's first message at or after a time, by the publisher's clock. */
+    public static ListenOptions since(Instant time) {
+        ListenOptions options = of(SubscribeOptions.from(1));
+        options.since = Optional.of(time);
+        return options;
+    }
 
-/**
- * Returns options that continue an earlier subscription. Publishers that are not in the map start with their first message.
- *
- * @param processed for each publisher, the number of the last message that was processed or covered by a gap
- */
-public static ListenOptions after(Map<PublisherId, Long> processed) {
-ListenOptions options = of(SubscribeOptions.from(1));
-options.processed = Map.copyOf(processed);
-return options;
-}
+    /**
+     * Returns options that continue an earlier subscription. Publishers that are not in the map start with their first message.
+     *
+     * @param processed for each publisher, the number of the last message that was processed or covered by a gap
+     */
+    public static ListenOptions after(Map<PublisherId, Long> processed) {
+        ListenOptions options = of(SubscribeOptions.from(1));
+        options.processed = Map.copyOf(processed);
+        return options;
+    }
 
-/** As {@link #after(Map)}, but publishers that are not in the map start as with {@link #since(Instant)}. */
-public static ListenOptions after(Map<PublisherId, Long> processed, Instant othersSince) {
-ListenOptions options = after(processed);
-options.since = Optional.of(othersSince);
-return options;
-}
+    /** As {@link #after(Map)}, but publishers that are not in the map start as with {@link #since(Instant)}. */
+    public static ListenOptions after(Map<PublisherId, Long> processed, Instant othersSince) {
+        ListenOptions options = after(processed);
+        options.since = Optional.of(othersSince);
+        return options;
+    }
 
-/** Returns the start position that the other options refine, and the slow policy. */
-public SubscribeOptions basic() {
-return basic;
-}
+    /** Returns the start position that the other options refine, and the slow policy. */
+    public SubscribeOptions basic() {
+        return basic;
+    }
 
-/** Returns the number of the last message to skip, by publisher. */
-public Map<PublisherId, Long> processed() {
-return processed;
-}
+    /** Returns the number of the last message to skip, by publisher. */
+    public Map<PublisherId, Long> processed() {
+        return processed;
+    }
 
-/** Returns the time at which the publishers start that are not in {@link #processed}. */
-public Optional<Instant> startTime() {
-return since;
-}
+    /** Returns the time at which the publishers start that are not in {@link #processed}. */
+    public Optional<Instant> startTime() {
+        return since;
+    }
 
-/** Returns whether the subscription starts with the newest stored message of each topic. */
-public boolean startsWithLast() {
-return last;
-}
+    /** Returns whether the subscription starts with the newest stored message of each topic. */
+    public boolean startsWithLast() {
+        return last;
+    }
 
-/** Returns the name under which this node stores the subscription's position. */
-public Optional<String> durableName() {
-return durableName;
-}
+    /** Returns the name under which this node stores the subscription's position. */
+    public Optional<String> durableName() {
+        return durableName;
+    }
 
-/** Returns the handler for the exceptions of the listener. */
-public Optional<BiConsumer<Delivery<?>, Exception>> errorHandler() {
-return errorHandler;
-}
+    /** Returns the handler for the exceptions of the listener. */
+    public Optional<BiConsumer<Delivery<?>, Exception>> errorHandler() {
+        return errorHandler;
+    }
 
-/** Returns a copy with this policy for a slow subscription. */
-public ListenOptions withSlowPolicy(SlowPolicy policy) {
-ListenOptions copy = copy();
-copy.basic = basic.withSlowPolicy(policy);
-return copy;
-}
+    /** Returns a copy with this policy for a slow subscription. */
+    public ListenOptions withSlowPolicy(SlowPolicy policy) {
+        ListenOptions copy = copy();
+        copy.basic = basic.withSlowPolicy(policy);
+        return copy;
+    }
 
-/**
- * Returns a copy that continues where the last subscription of this name stopped on this node. The start position applies only to the first one.
- *
- * @throws IllegalArgumentException unless the name has 1 to 128 letters, digits, '.', '_' or '-'
- */
-public ListenOptions withDurableName(String name) {
-if (!DURABLE_NAME.matcher(name).matches()) {
-throw new IllegalArgumentException("a durable name must have 1 to 128 letters, digits, '.', '_' or '-', such as billing, was '" + name + "'");
-}
-ListenOptions copy = copy();
-copy.durableName = Optional.of(name);
-return copy;
-}
+    /**
+     * Returns a copy that continues where the last subscription of this name stopped on this node. The start position applies only to the first one.
+     *
+     * @throws IllegalArgumentException unless the name has 1 to 128 letters, digits, '.', '_' or '-'
+     */
+    public ListenOptions withDurableName(String name) {
+        if (!DURABLE_NAME.matcher(name).matches()) {
+            throw new IllegalArgumentException(
+                    "a durable name must have 1 to 128 letters, digits, '.', '_' or '-', such as billing, was '" + name
+                            + "'");
+        }
+        ListenOptions copy = copy();
+        copy.durableName = Optional.of(name);
+        return copy;
+    }
 
-/**
- * Returns a copy whose listener survives an exception. The handler runs on the listener's thread, and the delivery then counts as processed. If the
- * handler throws, the subscription ends. Sources do not use it.
- */
-public ListenOptions onError(BiConsumer<Delivery<?>, Exception> handler) {
-ListenOptions copy = copy();
-copy.errorHandler = Optional.of(handler);
-return copy;
-}
+    /**
+     * Returns a copy whose listener survives an exception. The handler runs on the listener's thread, and the delivery then counts as processed. If the
+     * handler throws, the subscription ends. Sources do not use it.
+     */
+    public ListenOptions onError(BiConsumer<Delivery<?>, Exception> handler) {
+        ListenOptions copy = copy();
+        copy.errorHandler = Optional.of(handler);
+        return copy;
+    }
 }

@@ -9,9 +9,9 @@ package dev.banyan.overlay;
  */
 public record PublisherId(String node, long life, int number) {
     /** Stands for no publisher, in the notices of a subscription; see {@link Delivery#marksInterruption}. */
-public static final PublisherId NONE = new PublisherId("", 0, 0);
+    public static final PublisherId NONE = new PublisherId("", 0, 0);
 
-@Override
+    @Override
     public String toString() {
         return node + "#" + life + "/" + number;
     }

@@ -34,22 +34,22 @@ public interface Subscription extends AutoCloseable {
     }
 
     /**
- * Ends the subscription after it has delivered the messages that this node has already received. For anything but a topic, it is {@link #cancel}.
- *
- * @return {@link #ended}; a listener must not wait for it
- */
-default CompletionStage<Done> drain() {
-cancel();
-return ended();
-}
+     * Ends the subscription after it has delivered the messages that this node has already received. For anything but a topic, it is {@link #cancel}.
+     *
+     * @return {@link #ended}; a listener must not wait for it
+     */
+    default CompletionStage<Done> drain() {
+        cancel();
+        return ended();
+    }
 
-/**
- * Records that a delivery from the source of a durable subscription, and the earlier ones of its publisher, have been processed. A listener's deliveries
- * are recorded when it returns. For other subscriptions, it does nothing.
- */
-default void acknowledge(Delivery<?> delivery) {}
+    /**
+     * Records that a delivery from the source of a durable subscription, and the earlier ones of its publisher, have been processed. A listener's deliveries
+     * are recorded when it returns. For other subscriptions, it does nothing.
+     */
+    default void acknowledge(Delivery<?> delivery) {}
 
-/** Ends the subscription and discards undelivered messages. Its source completes. Idempotent. */
+    /** Ends the subscription and discards undelivered messages. Its source completes. Idempotent. */
     void cancel();
 
     /** Calls {@link #cancel}. It does not wait for a running call of the listener, so the listener itself may call it. */

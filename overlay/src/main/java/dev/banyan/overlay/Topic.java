@@ -119,28 +119,28 @@ public interface Topic<T> {
         throw new UnsupportedOperationException("Topic.onMessageInEventLoop is not implemented");
     }
 
-/** Opens a publisher whose acknowledgements fail unless they meet a requirement; otherwise like {@link #publisher(PublisherOptions)}. */
-default Publisher<T> publisher(PublisherOptions options, AckRequirement requirement) {
-throw new UnsupportedOperationException("Topic.publisher is not implemented");
-}
+    /** Opens a publisher whose acknowledgements fail unless they meet a requirement; otherwise like {@link #publisher(PublisherOptions)}. */
+    default Publisher<T> publisher(PublisherOptions options, AckRequirement requirement) {
+        throw new UnsupportedOperationException("Topic.publisher is not implemented");
+    }
 
-/** Opens a publisher whose methods block; otherwise like {@link #publisher(PublisherOptions, AckRequirement)}. */
-default BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
-throw new UnsupportedOperationException("Topic.blockingPublisher is not implemented");
-}
+    /** Opens a publisher whose methods block; otherwise like {@link #publisher(PublisherOptions, AckRequirement)}. */
+    default BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
+        throw new UnsupportedOperationException("Topic.blockingPublisher is not implemented");
+    }
 
-/** As {@link #subscribe(SubscribeOptions)}, with further options. */
-default Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
-throw new UnsupportedOperationException("Topic.subscribe is not implemented");
-}
+    /** As {@link #subscribe(SubscribeOptions)}, with further options. */
+    default Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
+        throw new UnsupportedOperationException("Topic.subscribe is not implemented");
+    }
 
-/** As {@link #listen(SubscribeOptions, Consumer)}, with further options, such as an error handler. */
-default Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener) {
-throw new UnsupportedOperationException("Topic.listen is not implemented");
-}
+    /** As {@link #listen(SubscribeOptions, Consumer)}, with further options, such as an error handler. */
+    default Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener) {
+        throw new UnsupportedOperationException("Topic.listen is not implemented");
+    }
 
-/** As {@link #onMessage(Consumer)}, with options, such as an error handler. */
-default Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
-throw new UnsupportedOperationException("Topic.onMessage is not implemented");
-}
+    /** As {@link #onMessage(Consumer)}, with options, such as an error handler. */
+    default Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
+        throw new UnsupportedOperationException("Topic.onMessage is not implemented");
+    }
 }

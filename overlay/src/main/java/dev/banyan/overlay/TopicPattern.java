@@ -57,13 +57,13 @@ public interface TopicPattern<T> {
             BiConsumer<? super String, ? super Delivery.Message<T>> onMessage,
             BiConsumer<? super String, ? super Delivery.Gap<T>> onGap);
 
-/** As {@link #subscribe(SubscribeOptions)}, with further options. */
-default Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
-throw new UnsupportedOperationException("TopicPattern.subscribe is not implemented");
-}
+    /** As {@link #subscribe(SubscribeOptions)}, with further options. */
+    default Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
+        throw new UnsupportedOperationException("TopicPattern.subscribe is not implemented");
+    }
 
-/** As {@link #listen(SubscribeOptions, Consumer)}, with further options. The topic of a notice is the pattern. */
-default Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener) {
-throw new UnsupportedOperationException("TopicPattern.listen is not implemented");
-}
+    /** As {@link #listen(SubscribeOptions, Consumer)}, with further options. The topic of a notice is the pattern. */
+    default Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener) {
+        throw new UnsupportedOperationException("TopicPattern.listen is not implemented");
+    }
 }

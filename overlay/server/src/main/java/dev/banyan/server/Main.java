@@ -1,6 +1,5 @@
 package dev.banyan.server;
 
-import dev.banyan.server.cli.inspect.TopicsCommand;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.ExitCode;
@@ -24,6 +23,7 @@ import dev.banyan.server.cli.inspect.DoctorCommand;
 import dev.banyan.server.cli.inspect.JournalCommand;
 import dev.banyan.server.cli.inspect.MembersCommand;
 import dev.banyan.server.cli.inspect.StatusCommand;
+import dev.banyan.server.cli.inspect.TopicsCommand;
 import dev.banyan.server.cli.inspect.TreeCommand;
 import dev.banyan.server.cli.inspect.WhyCommand;
 import dev.banyan.server.cli.messaging.AnswerCommand;
@@ -115,7 +115,7 @@ public final class Main implements Runnable {
                 new CommandGroup("Exchange messages and state")
                         .with("publish", PublishCommand.class)
                         .with("subscribe", SubscribeCommand.class)
-.with("topics", TopicsCommand.class)
+                        .with("topics", TopicsCommand.class)
                         .with("state", StateCommand.class)
                         .with("ask", AskCommand.class)
                         .with("answer", AnswerCommand.class),

@@ -1,6 +1,5 @@
 package dev.banyan.sim;
 
-import java.util.concurrent.TimeUnit;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.LiveFeed;
@@ -14,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 
 /** The live streams of a simulated node: the core, logs that know lengths only, and applications. */
 public final class SimLive {

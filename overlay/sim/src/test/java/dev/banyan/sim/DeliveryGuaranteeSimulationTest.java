@@ -1,26 +1,28 @@
 package dev.banyan.sim;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import dev.banyan.overlay.live.core.SlowPolicy;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.SplittableRandom;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.live.core.SlowPolicy;
+import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
-import java.util.Optional;
-import dev.banyan.tree.sim.SimPartition;
-import java.time.Duration;
-import java.util.Map;
-import java.util.ArrayList;
-import dev.banyan.tree.sim.Simulation;
-import java.util.Set;
-import dev.banyan.overlay.live.core.StartAt;
-import java.util.TreeSet;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.sim.SimPartition;
+import dev.banyan.tree.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /**
  * The delivery guarantee, judged only by what applications published and received. Odd seeds have default limits and outages of up to
  * a minute, and must lose nothing. Even seeds add restarts, and every second of them tiny limits; they must lose nothing silently.
@@ -121,7 +123,8 @@ class DeliveryGuaranteeSimulationTest {
     }
 
     private void subscribe(int node) {
-        StartAt start = List.of(StartAt.LATEST, StartAt.LATEST, StartAt.EARLIEST, new StartAt(3)).get(random.nextInt(4));
+        StartAt start = List.of(StartAt.LATEST, StartAt.LATEST, StartAt.EARLIEST, new StartAt(3))
+                .get(random.nextInt(4));
         long number = ++numbers;
         if (start.isLatest()) {
             latestSince.put(number, simulation.nowNanos());
@@ -181,16 +184,20 @@ class DeliveryGuaranteeSimulationTest {
                 }
                 for (Message message : messages) {
                     if (!reader.wasCut() && reader.covers(message.stream().topic())) {
-                        fault(reader, message).ifPresent(fault -> faults.add(who + fault + " " + message.stream() + ":" + message.number()));
+                        fault(reader, message)
+                                .ifPresent(fault ->
+                                        faults.add(who + fault + " " + message.stream() + ":" + message.number()));
                     }
                 }
             }
         }
         for (Message message : messages) {
             long subscribing = group.alive().stream()
-                    .filter(node -> node.live().subscribers().stream().anyMatch(reader -> reader.covers(message.stream().topic())))
+                    .filter(node -> node.live().subscribers().stream()
+                            .anyMatch(reader -> reader.covers(message.stream().topic())))
                     .count();
-            if (lossless && message.publisher().receipts().stream().anyMatch(receipt -> receipt.members() > subscribing)) {
+            if (lossless
+                    && message.publisher().receipts().stream().anyMatch(receipt -> receipt.members() > subscribing)) {
                 faults.add("counted twice " + message.stream());
             }
         }
@@ -211,7 +218,10 @@ class DeliveryGuaranteeSimulationTest {
             return lossless && missed ? Optional.of("needless gap for") : Optional.empty();
         }
         SimPublisher publisher = message.publisher();
-        boolean succeeded = publisher.receipts().size() >= number || (lossless && publisher.failure().isEmpty());
-        return succeeded && reader.interruptedNanos() < message.nanos() ? Optional.of("silent loss of") : Optional.empty();
+        boolean succeeded = publisher.receipts().size() >= number
+                || (lossless && publisher.failure().isEmpty());
+        return succeeded && reader.interruptedNanos() < message.nanos()
+                ? Optional.of("silent loss of")
+                : Optional.empty();
     }
 }

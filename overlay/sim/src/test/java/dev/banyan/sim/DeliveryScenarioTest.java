@@ -1,18 +1,20 @@
 package dev.banyan.sim;
 
-import dev.banyan.overlay.live.core.TopicFilter;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.banyan.tree.sim.SimPartition;
+
+import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
-import org.junit.jupiter.api.Test;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.tree.sim.SimPartition;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import java.time.Duration;
-import dev.banyan.overlay.live.core.SlowPolicy;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
+
 /** Situations in which messaging systems lose or repeat messages. Node 0 is the first root of three nodes. */
 class DeliveryScenarioTest {
     private static final String TOPIC = "news";
@@ -76,7 +78,9 @@ class DeliveryScenarioTest {
     }
 
     private static long received(SimSubscriber subscriber) {
-        return subscriber.readings().values().stream().mapToLong(reading -> reading.last() - reading.first() + 1).sum()
+        return subscriber.readings().values().stream()
+                        .mapToLong(reading -> reading.last() - reading.first() + 1)
+                        .sum()
                 - missed(subscriber);
     }
 
@@ -188,7 +192,8 @@ class DeliveryScenarioTest {
         SimSubscriber hung = subscribe(2, TOPIC, StartAt.LATEST, policy);
         SimSubscriber other = subscribe(2, "alerts", StartAt.LATEST, SlowPolicy.BLOCK);
         group.pace(2, hung.number, 0);
-        List<StreamId> streams = IntStream.range(0, 200).mapToObj(i -> once(1, TOPIC)).toList();
+        List<StreamId> streams =
+                IntStream.range(0, 200).mapToObj(i -> once(1, TOPIC)).toList();
         once(1, "alerts");
         once(2, "alerts");
         run(1);
@@ -199,12 +204,18 @@ class DeliveryScenarioTest {
 
         assertThat(hung.wasCut()).isEqualTo(policy == SlowPolicy.DISCONNECT);
         if (policy == SlowPolicy.BLOCK) {
-            assertUnbroken(hung, streams.stream().filter(stream -> SimGroups.publisher(group, stream).failure().isEmpty()).count());
+            assertUnbroken(
+                    hung,
+                    streams.stream()
+                            .filter(stream ->
+                                    SimGroups.publisher(group, stream).failure().isEmpty())
+                            .count());
         } else if (policy == SlowPolicy.DEMOTE) {
             assertThat(missed(hung)).isPositive().isEqualTo(200 - received(hung));
             assertThat(streams)
                     .filteredOn(stream -> !hung.readings().get(stream).gaps().isEmpty())
-                    .allMatch(stream -> SimGroups.publisher(group, stream).receipts().get(0).members() == 0);
+                    .allMatch(stream ->
+                            SimGroups.publisher(group, stream).receipts().get(0).members() == 0);
         }
     }
 
@@ -377,8 +388,11 @@ class DeliveryScenarioTest {
             run(15);
         }
 
-        assertThat(subscribe(3, TOPIC, new StartAt(1), SlowPolicy.BLOCK).interruptedNanos()).isPositive();
-        assertThat(subscribe(1, new TopicFilter("*").key(), new StartAt(1), SlowPolicy.BLOCK).interruptedNanos()).isPositive();
+        assertThat(subscribe(3, TOPIC, new StartAt(1), SlowPolicy.BLOCK).interruptedNanos())
+                .isPositive();
+        assertThat(subscribe(1, new TopicFilter("*").key(), new StartAt(1), SlowPolicy.BLOCK)
+                        .interruptedNanos())
+                .isPositive();
         assertUnbroken(subscribe(3), 0);
         assertUnbroken(subscribe(3, TOPIC, StartAt.EARLIEST, SlowPolicy.BLOCK), 4);
         assertUnbroken(subscribe(3, "other", new StartAt(1), SlowPolicy.BLOCK), 0);

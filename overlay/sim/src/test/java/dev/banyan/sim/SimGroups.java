@@ -1,7 +1,5 @@
 package dev.banyan.sim;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -18,7 +16,9 @@ import dev.banyan.tree.sim.SimSettings;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 
@@ -184,7 +184,8 @@ final class SimGroups {
     /** As {@link #equidistant(long, int)}, with these settings of {@code banyan.live}. */
     static SimGroup withLive(long seed, int fanOut, String live) {
         SimGroupSettings settings = PARSED.computeIfAbsent(fanOut + live, key -> {
-            Config config = ConfigFactory.parseString("banyan.live {" + live + "}").withFallback(CONFIG);
+            Config config =
+                    ConfigFactory.parseString("banyan.live {" + live + "}").withFallback(CONFIG);
             return SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
         });
         SimGroup group =

@@ -1,6 +1,5 @@
 package dev.banyan.spring;
 
-import org.springframework.context.ConfigurableApplicationContext;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
@@ -37,11 +37,11 @@ public final class BanyanAutoConfiguration {
     }
 
     @Bean
-SubscriptionDrain banyanSubscriptionDrain(ConfigurableApplicationContext context) {
-return new SubscriptionDrain(context);
-}
+    SubscriptionDrain banyanSubscriptionDrain(ConfigurableApplicationContext context) {
+        return new SubscriptionDrain(context);
+    }
 
-/** These beans are never lazy, because a node receives and relays even if no bean refers to it. */
+    /** These beans are never lazy, because a node receives and relays even if no bean refers to it. */
     @Configuration(proxyBeanMethods = false)
     @Conditional(Switches.Enabled.class)
     @ConditionalOnMissingBean(Overlay.class)

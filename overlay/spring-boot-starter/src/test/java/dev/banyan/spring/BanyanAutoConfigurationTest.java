@@ -1,32 +1,32 @@
 package dev.banyan.spring;
 
-import java.nio.file.Path;
-import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.AckRequirement;
-import dev.banyan.overlay.Subscription;
-import java.util.concurrent.CopyOnWriteArrayList;
-import dev.banyan.overlay.ListenOptions;
-import java.time.Duration;
-import dev.banyan.overlay.PublisherOptions;
-import org.junit.jupiter.api.io.TempDir;
-import dev.banyan.overlay.Topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Group;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayMetrics;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.Topic;
+import dev.banyan.overlay.TopicCodec;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.boot.SpringBootVersion;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -181,22 +181,30 @@ class BanyanAutoConfigurationTest {
         }
     }
 
-@Test
-void drainsADurableSubscriptionBeanBeforeItIsDestroyed(@TempDir Path state) {
-List<String> handled = new CopyOnWriteArrayList<>();
-String[] properties = {"banyan.state-directory=" + state, "banyan.topic.durable[0]=orders.>"};
-for (String value : List.of("first", "second")) {
-try (ConfigurableApplicationContext context = run(beans -> beans.registerBean(Subscription.class,
-() -> orders(beans).onMessage(ListenOptions.latest().withDurableName("billing"), message -> handled.add(message.value()))), properties)) {
-context.getBean(Subscription.class).waitUntilReady(Duration.ofMinutes(1));
-orders(context).blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1)).publishAndWait(value);
-}
-}
+    @Test
+    void drainsADurableSubscriptionBeanBeforeItIsDestroyed(@TempDir Path state) {
+        List<String> handled = new CopyOnWriteArrayList<>();
+        String[] properties = {"banyan.state-directory=" + state, "banyan.topic.durable[0]=orders.>"};
+        for (String value : List.of("first", "second")) {
+            try (ConfigurableApplicationContext context = run(
+                    beans -> beans.registerBean(
+                            Subscription.class,
+                            () -> orders(beans)
+                                    .onMessage(
+                                            ListenOptions.latest().withDurableName("billing"),
+                                            message -> handled.add(message.value()))),
+                    properties)) {
+                context.getBean(Subscription.class).waitUntilReady(Duration.ofMinutes(1));
+                orders(context)
+                        .blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1))
+                        .publishAndWait(value);
+            }
+        }
 
-assertThat(handled).containsExactly("first", "second");
-}
+        assertThat(handled).containsExactly("first", "second");
+    }
 
-private static Topic<String> orders(ConfigurableApplicationContext context) {
-return context.getBean(Group.class).topic("orders.new", TopicCodec.text());
-}
+    private static Topic<String> orders(ConfigurableApplicationContext context) {
+        return context.getBean(Group.class).topic("orders.new", TopicCodec.text());
+    }
 }

@@ -13,17 +13,19 @@ import org.apache.pekko.util.ByteString;
  * no stream and no TLS buffers. The socket is reset when this actor stops.
  */
 final class GatedConnection extends AbstractActorWithTimers {
-/** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */
-private static final int IDLE_TICKS = 8;
+    /** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */
+    private static final int IDLE_TICKS = 8;
 
-private enum Timer { IDLE }
+    private enum Timer {
+        IDLE
+    }
 
     private static final String FRAME_SIZE = "pekko.remote.artery.advanced.maximum-frame-size";
 
     private final ActorRef socket;
     private final Tcp.Connected addresses;
     private final PortGate gate;
-private int idleTicks;
+    private int idleTicks;
 
     /** Bytes received before the stream requested data. */
     private ByteString held = ByteString.emptyByteString();
@@ -72,16 +74,18 @@ private int idleTicks;
     }
 
     private Receive relaying(ActorRef stream) {
-if (gate.handshake() == PortGate.Handshake.HTTP_REQUEST) {
-getTimers().startTimerWithFixedDelay(Timer.IDLE, Timer.IDLE, gate.timeout().dividedBy(IDLE_TICKS));
-}
-return receiveBuilder()
-.matchEquals(Timer.IDLE, tick -> {
-idleTicks = gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
-if (idleTicks > IDLE_TICKS) {
-stop();
-}
-})
+        if (gate.handshake() == PortGate.Handshake.HTTP_REQUEST) {
+            getTimers()
+                    .startTimerWithFixedDelay(
+                            Timer.IDLE, Timer.IDLE, gate.timeout().dividedBy(IDLE_TICKS));
+        }
+        return receiveBuilder()
+                .matchEquals(Timer.IDLE, tick -> {
+                    idleTicks = gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
+                    if (idleTicks > IDLE_TICKS) {
+                        stop();
+                    }
+                })
                 .match(Terminated.class, end -> stop())
                 .matchEquals(TcpMessage.resumeReading(), resume -> !held.isEmpty(), resume -> {
                     stream.tell(new Tcp.Received(held), getSelf());
@@ -89,9 +93,9 @@ stop();
                 })
                 .match(Tcp.Command.class, command -> socket.tell(command, getSelf()))
                 .matchAny(event -> {
-idleTicks = 0;
-stream.tell(event, getSelf());
-})
+                    idleTicks = 0;
+                    stream.tell(event, getSelf());
+                })
                 .build();
     }
 

@@ -139,8 +139,7 @@ final class GatedListener extends AbstractActorWithTimers {
 
     private void accepted(Tcp.Connected addresses) {
         ActorRef connection = getContext()
-                .actorOf(GatedConnection.props(getSender(), addresses, gate)
-                        .withDispatcher(DISPATCHER));
+                .actorOf(GatedConnection.props(getSender(), addresses, gate).withDispatcher(DISPATCHER));
         getContext().watch(connection);
         connectionCount++;
         pending.put(connection, addresses.remoteAddress());

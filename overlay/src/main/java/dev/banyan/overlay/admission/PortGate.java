@@ -1,10 +1,10 @@
 package dev.banyan.overlay.admission;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.CompletionStage;
-import java.util.Map;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.actor.ActorRef;
 import org.apache.pekko.io.Inet;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +28,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
     private final Handshake handshake;
     private final Duration timeout;
     private final Map<InetSocketAddress, CompletionStage<?>> held = new ConcurrentHashMap<>();
-private volatile @Nullable ActorRef listener;
+    private volatile @Nullable ActorRef listener;
 
     PortGate(String name, Handshake handshake, Duration timeout) {
         this.name = name;
@@ -57,16 +57,16 @@ private volatile @Nullable ActorRef listener;
     }
 
     /** Lets the connection from this peer be silent until its response is ready. */
-public void hold(InetSocketAddress peer, CompletionStage<?> response) {
-held.put(peer, response);
-response.whenComplete((done, failure) -> held.remove(peer, response));
-}
+    public void hold(InetSocketAddress peer, CompletionStage<?> response) {
+        held.put(peer, response);
+        response.whenComplete((done, failure) -> held.remove(peer, response));
+    }
 
-boolean isHeld(InetSocketAddress peer) {
-return held.containsKey(peer);
-}
+    boolean isHeld(InetSocketAddress peer) {
+        return held.containsKey(peer);
+    }
 
-String name() {
+    String name() {
         return name;
     }
 

@@ -34,7 +34,8 @@ public record GroupHost(
         AtomicInteger publisherNumbers,
         BiConsumer<String, TreeEvent> treeListener,
         Consumer<String> giveUp,
-        boolean founder, boolean seeded,
+        boolean founder,
+        boolean seeded,
         LongSupplier nanoClock,
         BooleanSupplier starved) {
 

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.RecoveryMessage;
 import static dev.banyan.overlay.live.LiveCodec.NODE_CHARS_MAX;
 import static dev.banyan.overlay.live.LiveCodec.OFFSET_MAX;
 
@@ -11,6 +10,7 @@ import dev.banyan.overlay.live.core.Floor;
 import dev.banyan.overlay.live.core.HeldRange;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.overlay.live.core.LiveMembershipRecord;
+import dev.banyan.overlay.live.core.RecoveryMessage;
 import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
@@ -86,18 +86,23 @@ final class FrameReader {
     private RecoveryMessage recovery(int kind) throws LiveFormatException {
         return switch (kind) {
             case FrameKinds.HISTORY -> history();
-            case FrameKinds.RETAINED -> new RecoveryMessage.Retained(history(), position("end offset of a stream"), endCause(), age());
+            case FrameKinds.RETAINED ->
+                new RecoveryMessage.Retained(history(), position("end offset of a stream"), endCause(), age());
             case FrameKinds.FETCH -> new RecoveryMessage.Fetch(stream(), offset("message number"));
-            case FrameKinds.SUPPLY -> new RecoveryMessage.Supply(stream(), alias(), position("first position"), offset("end of the log"));
+            case FrameKinds.SUPPLY ->
+                new RecoveryMessage.Supply(stream(), alias(), position("first position"), offset("end of the log"));
             case FrameKinds.UNAVAILABLE -> new RecoveryMessage.Unavailable(stream());
-            case FrameKinds.COVERAGE -> new RecoveryMessage.Coverage(
-                    node(), in.flag("partial coverage"), in.flag("ended root"), offset("number of losses"), age());
-            case FrameKinds.DROPPED -> new RecoveryMessage.Dropped(in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), age());
+            case FrameKinds.COVERAGE ->
+                new RecoveryMessage.Coverage(
+                        node(), in.flag("partial coverage"), in.flag("ended root"), offset("number of losses"), age());
+            case FrameKinds.DROPPED ->
+                new RecoveryMessage.Dropped(in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), age());
             case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), age(), age());
-            case FrameKinds.INTERRUPTED -> new RecoveryMessage.Interrupted(
-                    in.flag("member scope") ? Optional.of(node()) : Optional.empty(),
-                    in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(),
-                    (int) in.number("number of hops", 0, LiveFrame.Report.HEIGHT_MAX));
+            case FrameKinds.INTERRUPTED ->
+                new RecoveryMessage.Interrupted(
+                        in.flag("member scope") ? Optional.of(node()) : Optional.empty(),
+                        in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(),
+                        (int) in.number("number of hops", 0, LiveFrame.Report.HEIGHT_MAX));
             default -> throw new LiveFormatException("unknown topic frame kind " + kind);
         };
     }

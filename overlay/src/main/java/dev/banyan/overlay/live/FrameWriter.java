@@ -1,6 +1,5 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.RecoveryMessage;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
@@ -8,6 +7,7 @@ import dev.banyan.overlay.live.core.Floor;
 import dev.banyan.overlay.live.core.HeldRange;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.overlay.live.core.LiveMembershipRecord;
+import dev.banyan.overlay.live.core.RecoveryMessage;
 import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;

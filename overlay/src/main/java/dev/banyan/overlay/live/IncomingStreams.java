@@ -12,6 +12,6 @@ public interface IncomingStreams {
     /** Ends the subscription; deliveries that are under way may still come. A second call does nothing. */
     void cancel();
 
-/** Delivers all that this node has received, whatever was granted, and then closes the subscription. */
-void drain();
+    /** Delivers all that this node has received, whatever was granted, and then closes the subscription. */
+    void drain();
 }

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.live;
 
-import java.util.ArrayDeque;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

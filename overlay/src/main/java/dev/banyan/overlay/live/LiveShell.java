@@ -1,7 +1,5 @@
 package dev.banyan.overlay.live;
 
-import java.util.Map;
-import java.util.HashMap;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkLoops;
 import dev.banyan.overlay.link.frame.Frame;
@@ -25,7 +23,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;

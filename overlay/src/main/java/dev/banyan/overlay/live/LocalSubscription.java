@@ -40,12 +40,12 @@ final class LocalSubscription implements IncomingStreams {
         shell.later(() -> shell.unsubscribe(number));
     }
 
-@Override
-public void drain() {
-shell.later(() -> {
-shell.tell((core, now) -> core.granted(now, number, Long.MAX_VALUE));
-shell.unsubscribe(number);
-listener.closed("it was drained", false);
-});
-}
+    @Override
+    public void drain() {
+        shell.later(() -> {
+            shell.tell((core, now) -> core.granted(now, number, Long.MAX_VALUE));
+            shell.unsubscribe(number);
+            listener.closed("it was drained", false);
+        });
+    }
 }

@@ -32,12 +32,12 @@ public interface SubscriberListener {
     void gap(StreamId stream, StreamPosition resume, GapReason reason);
 
     /** The subscription may have missed messages for which there will be no gap. It continues. */
-default void interrupted() {}
+    default void interrupted() {}
 
-/** All stored messages have been delivered. */
-default void replayEnded() {}
+    /** All stored messages have been delivered. */
+    default void replayEnded() {}
 
-/** Nothing more of the stream will come, unless it is started again. */
+    /** Nothing more of the stream will come, unless it is started again. */
     void ended(StreamId stream, EndCause cause);
 
     /**

@@ -14,7 +14,9 @@ import java.util.function.Supplier;
  * @param self the name of this member
  * @param members the names of all known members
  */
-record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<String>> members, Supplier<Contact> contacts) implements RecipientResolver {
+record GroupAddressees(
+        String self, MemberLabels labels, Supplier<Collection<String>> members, Supplier<Contact> contacts)
+        implements RecipientResolver {
     @Override
     public List<String> named(List<String> namesAndLabels) {
         if (namesAndLabels.isEmpty()) {
@@ -34,8 +36,8 @@ record GroupAddressees(String self, MemberLabels labels, Supplier<Collection<Str
         return self.equals(nameOrLabel) || labels.isOwn(nameOrLabel);
     }
 
-@Override
-public Contact contact() {
-return contacts.get();
-}
+    @Override
+    public Contact contact() {
+        return contacts.get();
+    }
 }

@@ -1,8 +1,5 @@
 package dev.banyan.overlay.member;
 
-import dev.banyan.overlay.topicstore.DurableTopics;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.overlay.topic.RecipientResolver;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
@@ -49,7 +46,9 @@ import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.release.Releases;
 import dev.banyan.overlay.release.receive.ReceiveStorage;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.topic.RecipientResolver;
 import dev.banyan.overlay.topic.Topics;
+import dev.banyan.overlay.topicstore.DurableTopics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import dev.banyan.overlay.transfers.TransferWiring;
@@ -65,6 +64,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.apache.pekko.Done;
@@ -93,16 +93,16 @@ public final class GroupMember implements Group {
     private final MemberSites sites;
     private final TrafficSurvey traffic;
     private final Topics topics;
-private final InterruptionWatch interruptions;
-private final DurableTopics durableTopics;
+    private final InterruptionWatch interruptions;
+    private final DurableTopics durableTopics;
     private final DeploymentService deployments;
     private final CompletionStage<Group> joined;
 
     private volatile long upLimitBitsPerSecond;
-private volatile boolean awaitsContact;
+    private volatile boolean awaitsContact;
 
-/** Joining waits for it, so that the first subscription knows whether its topic is stored. */
-private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
+    /** Joining waits for it, so that the first subscription knows whether its topic is stored. */
+    private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.completedFuture(false);
     /** The topic counters of earlier sessions. */
     private volatile Optional<TopicStats> earlierTopics = Optional.empty();
 
@@ -128,9 +128,19 @@ private volatile CompletionStage<Boolean> storesDiscovered = CompletableFuture.c
                 settings.receiveDirectory());
         this.state = new StateBinding(this, name, valueBytesMax);
         CurrentStreams streams = new CurrentStreams(() -> session().streams());
-// Before the lifecycle, which would have to be stopped if the store cannot be opened.
-this.durableTopics = new DurableTopics(new DurableTopics.Wiring(self, services.stateDirectory().map(directory -> directory.resolve("topics").resolve(name)), settings.topic().durable(), streams, state.tables(), state.questions(), settings.state().messageBytesMax() / 2, host.nanoClock(), () -> awaitsContact));
-this.releases = new Releases(self, state.questions(), valueBytesMax, storage, this::sender, this::resolve);
+        // Before the lifecycle, which would have to be stopped if the store cannot be opened.
+        this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
+                self,
+                services.stateDirectory()
+                        .map(directory -> directory.resolve("topics").resolve(name)),
+                settings.topic().durable(),
+                streams,
+                state.tables(),
+                state.questions(),
+                settings.state().messageBytesMax() / 2,
+                host.nanoClock(),
+                () -> awaitsContact));
+        this.releases = new Releases(self, state.questions(), valueBytesMax, storage, this::sender, this::resolve);
         this.lifecycle = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(
                         name, control, sessions, events, this::createFeatures, new LifecycleListener()),
@@ -140,15 +150,14 @@ this.releases = new Releases(self, state.questions(), valueBytesMax, storage, th
         this.labels = new MemberLabels(state.tables());
         labels.write(settings.labels());
         this.awaitsContact = host.seeded();
-this.addressees = new GroupAddressees(self, labels, this::memberNames, this::contact);
+        this.addressees = new GroupAddressees(self, labels, this::memberNames, this::contact);
         this.roundTrips = new RoundTrips(state.questions(), this::context);
         this.surveys = new Surveys(state.questions(), members, this::session);
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
         this.traffic = new TrafficSurvey(
                 state.questions(), history, () -> members.all().size());
         this.interruptions = new InterruptionWatch(streams);
-this.topics = new Topics(
-                name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
+        this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
         this.deployments = new DeploymentService(new DeploymentService.Wiring(
                 new GroupDeployHost(this, labels),
                 services.deployments(),
@@ -157,17 +166,18 @@ this.topics = new Topics(
                 releases.supply(),
                 services.stateDirectory()));
         events.onEvent(event -> {
-if (event instanceof OverlayEvent.ParentChanged moved) {
-moved.to().ifPresent(parent -> storesDiscovered = durableTopics.discover(parent));
-}
+            if (event instanceof OverlayEvent.ParentChanged moved) {
+                moved.to().ifPresent(parent -> storesDiscovered = durableTopics.discover(parent));
+            }
             if (event instanceof OverlayEvent.ParentChanged changed
                     && changed.to().isEmpty()) {
                 deployments.becameRoot();
             } else if (event instanceof OverlayEvent.ParentChanged || event instanceof OverlayEvent.ChildAttached) {
-awaitsContact = false;
-}
+                awaitsContact = false;
+            }
         });
-        this.joined = Callbacks.handOver(lifecycle.placed().thenCompose(done -> storesDiscovered).thenApply(done -> this));
+        this.joined = Callbacks.handOver(
+                lifecycle.placed().thenCompose(done -> storesDiscovered).thenApply(done -> this));
     }
 
     /**
@@ -186,23 +196,23 @@ awaitsContact = false;
         GroupMember member = new GroupMember(name, host, services, sessions, control, system);
         member.deployments.start(member.lifecycle.placed());
         member.lifecycle.start(system);
-member.durableTopics.start();
+        member.durableTopics.start();
         return member;
     }
 
     private RecipientResolver.Contact contact() {
-if (!awaitsContact) {
-return RecipientResolver.Contact.ESTABLISHED;
-}
-return lifecycle.isLeft() ? RecipientResolver.Contact.MISSED : RecipientResolver.Contact.AWAITED;
-}
+        if (!awaitsContact) {
+            return RecipientResolver.Contact.ESTABLISHED;
+        }
+        return lifecycle.isLeft() ? RecipientResolver.Contact.MISSED : RecipientResolver.Contact.AWAITED;
+    }
 
-/** See {@link Topics#finishListeners}. */
-public CompletableFuture<?> finishListeners() {
-return topics.finishListeners();
-}
+    /** See {@link Topics#finishListeners}. */
+    public CompletableFuture<?> finishListeners() {
+        return topics.finishListeners();
+    }
 
-private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
+    private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
         TransferWiring wiring = new TransferWiring(
                 group,
                 services.transfers(),
@@ -266,7 +276,7 @@ private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLi
 
     private void closeStreams() {
         deployments.stop();
-CompletableFuture<Void> unused = durableTopics.stop();
+        CompletableFuture<Void> unused = durableTopics.stop();
         history.close();
         events.close();
     }
@@ -376,10 +386,10 @@ CompletableFuture<Void> unused = durableTopics.stop();
     }
 
     public DurableTopics durableTopics() {
-return durableTopics;
-}
+        return durableTopics;
+    }
 
-/** The names of the tables in which some member has a value. */
+    /** The names of the tables in which some member has a value. */
     public List<String> tables() {
         return state.tables().names();
     }
@@ -511,21 +521,21 @@ return durableTopics;
     }
 
     /** Returns when this node's subscriptions were last interrupted. The first call starts the observation, and returns {@link Instant#EPOCH}. */
-public Instant lastTopicInterruption() {
-return interruptions.last();
-}
+    public Instant lastTopicInterruption() {
+        return interruptions.last();
+    }
 
-@Override
+    @Override
     public <T> TopicPattern<T> topics(String pattern, TopicCodec<T> codec) {
         return topics.matching(pattern, codec);
     }
 
     @Override
-public CompletionStage<Boolean> deleteDurableName(String durableName) {
-return Callbacks.handOver(durableTopics.delete(durableName));
-}
+    public CompletionStage<Boolean> deleteDurableName(String durableName) {
+        return Callbacks.handOver(durableTopics.delete(durableName));
+    }
 
-@Override
+    @Override
     public <T> StateTable<T> state(String table, TopicCodec<T> codec) {
         return state.tables().table(table, codec);
     }

@@ -1,74 +1,74 @@
 package dev.banyan.overlay.member;
 
-import dev.banyan.overlay.live.core.StartAt;
-import dev.banyan.overlay.live.SubscriberListener;
-import io.netty.buffer.ByteBuf;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.time.Instant;
 import dev.banyan.overlay.live.LiveStreams;
-import java.time.Duration;
-import dev.banyan.overlay.live.core.TopicFilter;
-import dev.banyan.overlay.live.core.SlowPolicy;
+import dev.banyan.overlay.live.SubscriberListener;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
+import dev.banyan.overlay.live.core.SlowPolicy;
+import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
+import dev.banyan.overlay.live.core.TopicFilter;
+import io.netty.buffer.ByteBuf;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * Records when this node's subscriptions were last interrupted, for clients that were disconnected at that time. It subscribes to a topic without messages, so no
  * receipt counts it. Thread-safe.
  */
 final class InterruptionWatch implements SubscriberListener {
-private static final String TOPIC = TopicFilter.INTERNAL_PREFIX + "interruptions";
+    private static final String TOPIC = TopicFilter.INTERNAL_PREFIX + "interruptions";
 
-private final LiveStreams streams;
-private final AtomicBoolean watching = new AtomicBoolean();
-private volatile Instant last = Instant.EPOCH;
-private volatile boolean lapsed;
+    private final LiveStreams streams;
+    private final AtomicBoolean watching = new AtomicBoolean();
+    private volatile Instant last = Instant.EPOCH;
+    private volatile boolean lapsed;
 
-InterruptionWatch(LiveStreams streams) {
-this.streams = streams;
-}
+    InterruptionWatch(LiveStreams streams) {
+        this.streams = streams;
+    }
 
-/** Returns the time of the last interruption since the first call; {@link Instant#EPOCH} if there was none. */
-Instant last() {
-if (watching.compareAndSet(false, true)) {
-if (lapsed) {
-interrupted();
-}
-streams.subscribe(TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, this).grant(Integer.MAX_VALUE);
-}
-return last;
-}
+    /** Returns the time of the last interruption since the first call; {@link Instant#EPOCH} if there was none. */
+    Instant last() {
+        if (watching.compareAndSet(false, true)) {
+            if (lapsed) {
+                interrupted();
+            }
+            streams.subscribe(TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, this).grant(Integer.MAX_VALUE);
+        }
+        return last;
+    }
 
-@Override
-public void interrupted() {
-last = Instant.now();
-}
+    @Override
+    public void interrupted() {
+        last = Instant.now();
+    }
 
-@Override
-public void closed(String reason, boolean failure) {
-lapsed = true;
-watching.set(false);
-}
+    @Override
+    public void closed(String reason, boolean failure) {
+        lapsed = true;
+        watching.set(false);
+    }
 
-@Override
-public void delivered(StreamId stream, ByteBuf bytes) {
-bytes.release();
-}
+    @Override
+    public void delivered(StreamId stream, ByteBuf bytes) {
+        bytes.release();
+    }
 
-@Override
-public void ready() {}
+    @Override
+    public void ready() {}
 
-@Override
-public void started(StreamId stream, StreamPosition at, long fromNumber) {}
+    @Override
+    public void started(StreamId stream, StreamPosition at, long fromNumber) {}
 
-@Override
-public void gap(StreamId stream, StreamPosition resume, GapReason reason) {}
+    @Override
+    public void gap(StreamId stream, StreamPosition resume, GapReason reason) {}
 
-@Override
-public void ended(StreamId stream, EndCause cause) {}
+    @Override
+    public void ended(StreamId stream, EndCause cause) {}
 
-@Override
-public void demoted(StreamId stream, Duration stalled) {}
+    @Override
+    public void demoted(StreamId stream, Duration stalled) {}
 }

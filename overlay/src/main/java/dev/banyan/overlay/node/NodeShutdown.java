@@ -83,8 +83,9 @@ final class NodeShutdown {
         stopDeployments();
         // First, so that senders are notified.
         node.services().hooks().close();
-        CompletableFuture<?> listeners = CompletableFuture.allOf(node.groups().stream().map(GroupMember::finishListeners).toArray(CompletableFuture<?>[]::new));
-await(
+        CompletableFuture<?> listeners = CompletableFuture.allOf(
+                node.groups().stream().map(GroupMember::finishListeners).toArray(CompletableFuture<?>[]::new));
+        await(
                 "leave its groups",
                 CompletableFuture.allOf(node.groups().stream()
                         .map(group -> group.lifecycle().stop().toCompletableFuture())
@@ -97,7 +98,7 @@ await(
                 ABANDON_TIME);
         node.groups().forEach(group -> group.lifecycle().abandon());
         await("let its topic listeners handle the received messages", listeners, settings.closeTimeout());
-node.mail().stop();
+        node.mail().stop();
         node.links().close();
         await("leave the cluster", node.control().leave(), settings.closeTimeout());
         stopThreads();
@@ -136,7 +137,9 @@ node.mail().stop();
     }
 
     private void stopThreads() {
-node.groups().forEach(group -> await("close its durable topics", group.durableTopics().stop(), ABANDON_TIME));
+        node.groups()
+                .forEach(group ->
+                        await("close its durable topics", group.durableTopics().stop(), ABANDON_TIME));
         node.clock().stop();
         node.timer().shutdownNow();
         node.trust().stop();

@@ -547,7 +547,9 @@ public final class OverlayNode implements Overlay {
                             && settings.seeds().isEmpty()
                             && state.map(StateDirectory::members)
                                     .orElse(List.of())
-                                    .isEmpty(), settings.edge().isEdge() || settings.seeds().stream().anyMatch(seed -> !seed.equals(present.address())),
+                                    .isEmpty(),
+                    settings.edge().isEdge()
+                            || settings.seeds().stream().anyMatch(seed -> !seed.equals(present.address())),
                     clock,
                     // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
                     cluster.isPresent() ? links::hasStarvedNeighbour : clock::isStarved);

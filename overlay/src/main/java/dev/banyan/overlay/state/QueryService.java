@@ -1,7 +1,5 @@
 package dev.banyan.overlay.state;
 
-import java.util.function.Function;
-import java.util.function.IntFunction;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
@@ -28,6 +26,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -222,13 +222,19 @@ public final class QueryService {
     public CompletionStage<?> poll(
             String topic, Duration atMost, Optional<String> to, Consumer<StateMessage.Answer> listener) {
         return poll(topic, bytesMax -> new byte[0], atMost, to, listener);
-}
+    }
 
-/** As {@link #poll(String, Duration, Optional, Consumer)}, with content of at most the given number of bytes. */
-public CompletionStage<?> poll(String topic, IntFunction<byte[]> content, Duration atMost, Optional<String> to, Consumer<StateMessage.Answer> listener) {
-List<String> names = to.stream().toList();
+    /** As {@link #poll(String, Duration, Optional, Consumer)}, with content of at most the given number of bytes. */
+    public CompletionStage<?> poll(
+            String topic,
+            IntFunction<byte[]> content,
+            Duration atMost,
+            Optional<String> to,
+            Consumer<StateMessage.Answer> listener) {
+        List<String> names = to.stream().toList();
         return send(
-                new StateMessage.Asked(newId(), topic, new Value(content.apply(questionBytesMax)), atMost.toMillis(), names),
+                new StateMessage.Asked(
+                        newId(), topic, new Value(content.apply(questionBytesMax)), atMost.toMillis(), names),
                 names.isEmpty() ? group.members() : names,
                 listener);
     }
@@ -240,11 +246,11 @@ List<String> names = to.stream().toList();
      */
     public void respond(String topic, Supplier<CompletableFuture<byte[]>> response) {
         respondTo(topic, content -> response.get());
-}
+    }
 
-/** As {@link #respond}, for a query with content. */
-public void respondTo(String topic, Function<byte[], CompletableFuture<byte[]>> response) {
-answer(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
+    /** As {@link #respond}, for a query with content. */
+    public void respondTo(String topic, Function<byte[], CompletableFuture<byte[]>> response) {
+        answer(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
     }
 
     private static long newId() {

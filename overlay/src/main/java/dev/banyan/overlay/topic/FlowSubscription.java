@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.listener.Feed;

@@ -34,8 +34,11 @@ final class GapLog {
         }
         if (warnings < WARNINGS_PER_PERIOD) {
             warnings++;
-            warn.accept("a subscription to topic " + topic + (gap.marksInterruption() ? " was interrupted, and may have missed messages; " : " missed messages " + gap.from() + " to " + gap.to()
-                    + " of publisher " + gap.publisher() + " (" + gap.reason() + "), " + missingCount + " in total; ")
+            warn.accept("a subscription to topic " + topic
+                    + (gap.marksInterruption()
+                            ? " was interrupted, and may have missed messages; "
+                            : " missed messages " + gap.from() + " to " + gap.to() + " of publisher " + gap.publisher()
+                                    + " (" + gap.reason() + "), " + missingCount + " in total; ")
                     + (warnings < WARNINGS_PER_PERIOD
                             ? "pass a gap listener to onMessage to handle gaps"
                             : "further gaps are only counted for up to " + Durations.text(PERIOD)));

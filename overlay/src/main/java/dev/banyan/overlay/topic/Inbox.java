@@ -123,16 +123,16 @@ final class Inbox implements SubscriberListener {
     }
 
     @Override
-public void interrupted() {
-tell(Reception::interrupted);
-}
+    public void interrupted() {
+        tell(Reception::interrupted);
+    }
 
-@Override
-public void replayEnded() {
-tell(Reception::replayEnded);
-}
+    @Override
+    public void replayEnded() {
+        tell(Reception::replayEnded);
+    }
 
-@Override
+    @Override
     public void demoted(StreamId stream, Duration stalled) {
         // What it misses is told as gaps.
     }

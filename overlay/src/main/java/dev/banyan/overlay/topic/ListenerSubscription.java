@@ -1,11 +1,11 @@
 package dev.banyan.overlay.topic;
 
-import java.util.Optional;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -19,46 +19,42 @@ final class ListenerSubscription<T> implements Subscription {
     private static final Logger LOG = LoggerFactory.getLogger(ListenerSubscription.class);
 
     /** The subscription whose listener the thread is calling. */
-private static final ThreadLocal<@Nullable Subscription> CALLING = new ThreadLocal<>();
+    private static final ThreadLocal<@Nullable Subscription> CALLING = new ThreadLocal<>();
 
-private final TopicWiring wiring;
+    private final TopicWiring wiring;
     private final BiConsumer<String, Delivery<T>> listener;
     private final SubscriptionReader<T> reader;
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
     private final boolean inEventLoop;
     private final Optional<BiConsumer<Delivery<?>, Exception>> errorHandler;
-private volatile boolean cancelled;
-
-
+    private volatile boolean cancelled;
 
     private ListenerSubscription(
-            TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, boolean inEventLoop, BiConsumer<String, Delivery<T>> listener) {
+            TopicWiring wiring,
+            TopicCodec<T> codec,
+            ListenOptions options,
+            boolean inEventLoop,
+            BiConsumer<String, Delivery<T>> listener) {
         this.wiring = wiring;
         this.listener = listener;
-this.errorHandler = options.errorHandler();
+        this.errorHandler = options.errorHandler();
         this.inEventLoop = inEventLoop;
         this.reader = new SubscriptionReader<>(wiring, codec, undecodable -> true, this::wake);
     }
 
     /** Subscribes a listener that may block. It takes the topic and the delivery. */
     static <T> Subscription start(
-            TopicWiring wiring,
-            TopicCodec<T> codec,
-            ListenOptions options,
-            BiConsumer<String, Delivery<T>> listener) {
+            TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, false, listener);
-subscription.reader.open(options);
-wiring.listeners().add(subscription);
+        subscription.reader.open(options);
+        wiring.listeners().add(subscription);
         subscription.wake();
         return subscription;
     }
 
     /** Subscribes a listener that runs on the event loop. */
     static <T> Subscription startInEventLoop(
-            TopicWiring wiring,
-            TopicCodec<T> codec,
-            ListenOptions options,
-            BiConsumer<String, Delivery<T>> listener) {
+            TopicWiring wiring, TopicCodec<T> codec, ListenOptions options, BiConsumer<String, Delivery<T>> listener) {
         ListenerSubscription<T> subscription = new ListenerSubscription<>(wiring, codec, options, true, listener);
         // The reader goes to sleep before it subscribes, so that no delivery is made on this thread. The lock keeps the
         // event loop out until the reader is open.
@@ -112,42 +108,42 @@ wiring.listeners().add(subscription);
     }
 
     @Override
-public CompletionStage<Done> drain() {
-reader.drain();
-return ended;
-}
+    public CompletionStage<Done> drain() {
+        reader.drain();
+        return ended;
+    }
 
-/** The node is stopping. Returns the end of the listener, unless it is the one that stops the node. */
-Optional<CompletableFuture<Done>> stopping() {
-if (reader.isDurable()) {
-// Its backlog stays in the stores.
-cancel();
-} else {
-reader.takeBacklog();
-}
-return Optional.of(ended).filter(any -> !equals(CALLING.get()));
-}
+    /** The node is stopping. Returns the end of the listener, unless it is the one that stops the node. */
+    Optional<CompletableFuture<Done>> stopping() {
+        if (reader.isDurable()) {
+            // Its backlog stays in the stores.
+            cancel();
+        } else {
+            reader.takeBacklog();
+        }
+        return Optional.of(ended).filter(any -> !equals(CALLING.get()));
+    }
 
-private void deliver(Delivery<T> delivery) {
-try {
-listener.accept(reader.topic(), delivery);
-} catch (Exception e) {
-if (errorHandler.isEmpty()) {
-throw e;
-}
-errorHandler.get().accept(delivery, e);
-}
-}
+    private void deliver(Delivery<T> delivery) {
+        try {
+            listener.accept(reader.topic(), delivery);
+        } catch (Exception e) {
+            if (errorHandler.isEmpty()) {
+                throw e;
+            }
+            errorHandler.get().accept(delivery, e);
+        }
+    }
 
-/** Tells all there is. The reader has this called again when there is more, never before this has returned. */
+    /** Tells all there is. The reader has this called again when there is more, never before this has returned. */
     private void work() {
-CALLING.set(this);
+        CALLING.set(this);
         try {
             while (!cancelled) {
                 Delivery<T> next = reader.next();
                 if (next != null) {
                     deliver(next);
-reader.acknowledge(next);
+                    reader.acknowledge(next);
                 } else if (reader.isClosed()) {
                     break;
                 } else {
@@ -162,8 +158,8 @@ reader.acknowledge(next);
                     e);
             end(e);
         } finally {
-CALLING.set(null);
-}
+            CALLING.set(null);
+        }
     }
 
     /** The application's stages never complete on the event loop. */
@@ -177,11 +173,11 @@ CALLING.set(null);
 
     private void release(@Nullable Throwable failure) {
         reader.close();
-reader.whenReleased(unsaved -> complete(failure == null ? unsaved : failure));
-}
+        reader.whenReleased(unsaved -> complete(failure == null ? unsaved : failure));
+    }
 
-private void complete(@Nullable Throwable failure) {
-wiring.listeners().remove(this);
+    private void complete(@Nullable Throwable failure) {
+        wiring.listeners().remove(this);
         if (failure == null) {
             ended.complete(Done.getInstance());
         } else {

@@ -26,7 +26,8 @@ final class LiveBlockingPublisher<T> implements BlockingPublisher<T> {
     private final LivePublisher<T> publisher;
     private final LongSupplier nanoClock;
 
-    LiveBlockingPublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement) {
+    LiveBlockingPublisher(
+            TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement) {
         // Its stages only wake blocked threads. Completing them directly saves a hand-off.
         this.publisher = new LivePublisher<>(wiring, codec, options, requirement, Runnable::run);
         this.nanoClock = wiring.runtime().nanoClock();

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
@@ -34,11 +34,11 @@ final class LivePattern<T> implements TopicPattern<T> {
 
     @Override
     public Source<TopicDelivery<T>, Subscription> subscribe(SubscribeOptions options) {
-return subscribe(ListenOptions.of(options));
-}
+        return subscribe(ListenOptions.of(options));
+    }
 
-@Override
-public Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
+    @Override
+    public Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
         return Source.fromGraph(
                 new SubscriptionStage<T, TopicDelivery<T>>(wiring, codec, checked(options), TopicDelivery::new));
     }
@@ -46,11 +46,11 @@ public Source<TopicDelivery<T>, Subscription> subscribe(ListenOptions options) {
     @Override
     public Subscription listen(SubscribeOptions options, Consumer<? super TopicDelivery<T>> listener) {
         return listen(ListenOptions.of(options), listener);
-}
+    }
 
-@Override
-public Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener) {
-Objects.requireNonNull(listener, "listener");
+    @Override
+    public Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener) {
+        Objects.requireNonNull(listener, "listener");
         return start(options, (topic, delivery) -> listener.accept(new TopicDelivery<>(topic, delivery)));
     }
 

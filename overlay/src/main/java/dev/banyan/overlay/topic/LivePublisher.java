@@ -1,9 +1,7 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.topicstore.StoredAcks;
-import java.util.Objects;
-import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
@@ -16,11 +14,13 @@ import dev.banyan.overlay.live.OutgoingStream;
 import dev.banyan.overlay.live.PublisherListener;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.LiveEffect;
+import dev.banyan.overlay.topicstore.StoredAcks;
 import dev.banyan.tree.config.Durations;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -35,13 +35,14 @@ import org.jspecify.annotations.Nullable;
 /** A publisher on a live stream. Values are encoded by the threads that publish them; one short lock keeps their messages in order. */
 final class LivePublisher<T> implements Publisher<T> {
     private static final Duration CONTACT_POLL = Duration.ofMillis(100);
-private static final String ALONE = "this node has not met another member of its group, so nobody has received it; check its seeds";
+    private static final String ALONE =
+            "this node has not met another member of its group, so nobody has received it; check its seeds";
 
-private final Object lock = new Object();
+    private final Object lock = new Object();
     private final TopicWiring wiring;
     private final TopicCodec<T> codec;
     private final Ack ack;
-private final int minMembers;
+    private final int minMembers;
     private final PublisherRecipients receivers;
     private final Duration timeout;
     private final Executor callbacks;
@@ -56,8 +57,8 @@ private final int minMembers;
 
     private boolean timerRuns;
 
-/** The latest acknowledgement, while it is withheld because nobody can have received the messages. */
-private @Nullable Runnable withheld;
+    /** The latest acknowledgement, while it is withheld because nobody can have received the messages. */
+    private @Nullable Runnable withheld;
 
     private Optional<String> over = Optional.empty();
     private @Nullable CompletableFuture<Done> closed;
@@ -65,18 +66,23 @@ private @Nullable Runnable withheld;
     private final OutgoingStream stream;
     private final PublisherId id;
 
-/** Null unless acknowledgements require stored copies. */
-private final @Nullable StoredAcks stored;
+    /** Null unless acknowledgements require stored copies. */
+    private final @Nullable StoredAcks stored;
 
-/** The first message that was published without a receipt, from which on {@link #close} vouches for the stored copies. */
-private long firstWithoutReceipt = Long.MAX_VALUE;
+    /** The first message that was published without a receipt, from which on {@link #close} vouches for the stored copies. */
+    private long firstWithoutReceipt = Long.MAX_VALUE;
 
     /** @param callbacks completes the stages, in order */
-    LivePublisher(TopicWiring wiring, TopicCodec<T> codec, PublisherOptions options, AckRequirement requirement, Executor callbacks) {
+    LivePublisher(
+            TopicWiring wiring,
+            TopicCodec<T> codec,
+            PublisherOptions options,
+            AckRequirement requirement,
+            Executor callbacks) {
         this.wiring = wiring;
         this.codec = codec;
         this.minMembers = requirement.minMembers();
-this.ack = minMembers > 0 ? Ack.ALL : options.ack();
+        this.ack = minMembers > 0 ? Ack.ALL : options.ack();
         this.receivers = new PublisherRecipients(
                 options.receivers(), wiring.addressees(), wiring.runtime().nanoClock());
         this.timeout = options.timeout().orElse(wiring.settings().receiptTimeout());
@@ -87,7 +93,11 @@ this.ack = minMembers > 0 ? Ack.ALL : options.ack();
         synchronized (lock) {
             this.stream = wiring.streams().publish(wiring.topic(), new Listener());
             this.id = Publishers.idOf(stream.stream());
-this.stored = requirement.storedCopies() == 0 ? null : wiring.durable().orElseThrow().acknowledgements(stream.stream(), requirement.storedCopies(), timeout, callbacks);
+            this.stored = requirement.storedCopies() == 0
+                    ? null
+                    : wiring.durable()
+                            .orElseThrow()
+                            .acknowledgements(stream.stream(), requirement.storedCopies(), timeout, callbacks);
         }
     }
 
@@ -275,9 +285,9 @@ this.stored = requirement.storedCopies() == 0 ? null : wiring.durable().orElseTh
             if (receipt != null) {
                 receiptWanted = ack == Ack.ALL;
                 await(receipt, outbox.number());
-} else {
-firstWithoutReceipt = Math.min(firstWithoutReceipt, outbox.number());
-}
+            } else {
+                firstWithoutReceipt = Math.min(firstWithoutReceipt, outbox.number());
+            }
             handOver(outbox.takeDue());
             return true;
         }
@@ -285,7 +295,7 @@ firstWithoutReceipt = Math.min(firstWithoutReceipt, outbox.number());
 
     private void checkReceiptRoom() {
         int pending = Math.max(receipts.size(), stored == null ? 0 : stored.pending());
-if (pending >= receiptsMax()) {
+        if (pending >= receiptsMax()) {
             throw new OverlayException("cannot publish: publisher " + name() + " has " + pending
                     + " unacknowledged messages; wait for acknowledgements, use the flow, or raise"
                     + " banyan.live.receipt-limit");
@@ -322,30 +332,32 @@ if (pending >= receiptsMax()) {
     }
 
     /** @param from the first message that must be stored, if any must */
-@SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
-private void await(CompletableFuture<Receipt> receipt, long from) {
-if (stored == null) {
-awaitDelivery(receipt);
-return;
-}
-CompletableFuture<Integer> copies = new CompletableFuture<>();
-CompletableFuture<Receipt> delivered = new CompletableFuture<>();
-if (ack == Ack.ALL) {
-awaitDelivery(delivered);
-} else {
-delivered.complete(new Receipt(wiring.topic(), id, outbox.number(), ack, 0, List.of(), false));
-}
-copies.thenCompose(count -> delivered.thenApply(live -> new Receipt(live.topic(), id, live.number(), ack, count, live.departed(), live.rootChanged()))).whenComplete((result, failure) -> {
-if (failure == null) {
-receipt.complete(result);
-} else {
-receipt.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
-}
-});
-stored.await(from, outbox.number(), copies);
-}
+    @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
+    private void await(CompletableFuture<Receipt> receipt, long from) {
+        if (stored == null) {
+            awaitDelivery(receipt);
+            return;
+        }
+        CompletableFuture<Integer> copies = new CompletableFuture<>();
+        CompletableFuture<Receipt> delivered = new CompletableFuture<>();
+        if (ack == Ack.ALL) {
+            awaitDelivery(delivered);
+        } else {
+            delivered.complete(new Receipt(wiring.topic(), id, outbox.number(), ack, 0, List.of(), false));
+        }
+        copies.thenCompose(count -> delivered.thenApply(live ->
+                        new Receipt(live.topic(), id, live.number(), ack, count, live.departed(), live.rootChanged())))
+                .whenComplete((result, failure) -> {
+                    if (failure == null) {
+                        receipt.complete(result);
+                    } else {
+                        receipt.completeExceptionally(Objects.requireNonNullElse(failure.getCause(), failure));
+                    }
+                });
+        stored.await(from, outbox.number(), copies);
+    }
 
-private void awaitDelivery(CompletableFuture<Receipt> receipt) {
+    private void awaitDelivery(CompletableFuture<Receipt> receipt) {
         long deadline = wiring.runtime().nanoClock().getAsLong() + timeout.toNanos();
         receipts.add(new ReceiptLine.Waiting(outbox.number(), outbox.end(), deadline, receipt));
         if (!timerRuns) {
@@ -361,7 +373,9 @@ private void awaitDelivery(CompletableFuture<Receipt> receipt) {
                     receipts.takeOverdue(now),
                     waiting -> new OverlayException("no " + ack + " acknowledgement for message " + waiting.number()
                             + " of publisher " + name() + " within " + Durations.text(timeout)
-                            + (withheld == null ? "; the message was published and may still reach all subscribers" : "; " + ALONE)));
+                            + (withheld == null
+                                    ? "; the message was published and may still reach all subscribers"
+                                    : "; " + ALONE)));
             timerRuns = !receipts.isIdle();
             if (timerRuns) {
                 wiring.runtime().timer().after(Duration.ofNanos(receipts.nextDeadlineNanos() - now), this::late);
@@ -382,32 +396,35 @@ private void awaitDelivery(CompletableFuture<Receipt> receipt) {
     }
 
     /** Runs an acknowledgement, which covers all earlier ones, as soon as somebody can have received the messages. Under the lock. */
-private void acknowledge(Runnable acknowledgement) {
-RecipientResolver.Contact contact = wiring.addressees().contact();
-if (contact == RecipientResolver.Contact.ESTABLISHED || !audience.isEmpty()) {
-withheld = null;
-acknowledgement.run();
-} else if (contact == RecipientResolver.Contact.MISSED || (over.isPresent() && receipts.isIdle())) {
-fail(receipts.takeAll(), waiting -> new OverlayException("message " + waiting.number() + " of publisher " + name() + " is lost: " + ALONE));
-} else {
-if (withheld == null) {
-wiring.runtime().timer().after(CONTACT_POLL, this::retryWithheld);
-}
-withheld = acknowledgement;
-}
-}
+    private void acknowledge(Runnable acknowledgement) {
+        RecipientResolver.Contact contact = wiring.addressees().contact();
+        if (contact == RecipientResolver.Contact.ESTABLISHED || !audience.isEmpty()) {
+            withheld = null;
+            acknowledgement.run();
+        } else if (contact == RecipientResolver.Contact.MISSED || (over.isPresent() && receipts.isIdle())) {
+            fail(
+                    receipts.takeAll(),
+                    waiting -> new OverlayException(
+                            "message " + waiting.number() + " of publisher " + name() + " is lost: " + ALONE));
+        } else {
+            if (withheld == null) {
+                wiring.runtime().timer().after(CONTACT_POLL, this::retryWithheld);
+            }
+            withheld = acknowledgement;
+        }
+    }
 
-private void retryWithheld() {
-synchronized (lock) {
-Runnable acknowledgement = withheld;
-withheld = null;
-if (acknowledgement != null) {
-acknowledge(acknowledgement);
-}
-}
-}
+    private void retryWithheld() {
+        synchronized (lock) {
+            Runnable acknowledgement = withheld;
+            withheld = null;
+            if (acknowledgement != null) {
+                acknowledge(acknowledgement);
+            }
+        }
+    }
 
-/** Once: whoever asks later still hears of what came first. */
+    /** Once: whoever asks later still hears of what came first. */
     private void over(String why) {
         over = Optional.of(why);
         audience.ended("the publisher has stopped: " + why);
@@ -449,7 +466,9 @@ acknowledge(acknowledgement);
                 outbox.written(offset, wiring.runtime().nanoClock().getAsLong());
                 gatherOrHandOver();
                 if (ack == Ack.SENT) {
-                    acknowledge(() -> complete(receipts.takeWritten(offset), next -> new Receipt(wiring.topic(), id, next.number(), Ack.SENT, 0, List.of(), false)));
+                    acknowledge(() -> complete(
+                            receipts.takeWritten(offset),
+                            next -> new Receipt(wiring.topic(), id, next.number(), Ack.SENT, 0, List.of(), false)));
                 }
                 if (outbox.isHalfEmpty()) {
                     wakeWhoAwaitsRoom();
@@ -467,10 +486,14 @@ acknowledge(acknowledgement);
                     .toList();
             synchronized (lock) {
                 if (receipt.members() < minMembers) {
-fail(receipts.takeUpTo(receipt.number()), next -> new OverlayException("message " + next.number() + " of publisher " + name() + " has reached only " + receipt.members() + " of the " + minMembers + " required subscribing members"));
-return;
-}
-acknowledge(() -> complete(
+                    fail(
+                            receipts.takeUpTo(receipt.number()),
+                            next -> new OverlayException("message " + next.number() + " of publisher " + name()
+                                    + " has reached only " + receipt.members() + " of the " + minMembers
+                                    + " required subscribing members"));
+                    return;
+                }
+                acknowledge(() -> complete(
                         receipts.takeUpTo(receipt.number()),
                         next -> new Receipt(
                                 wiring.topic(),
@@ -506,8 +529,8 @@ acknowledge(() -> complete(
                 }
 
                 if (stored != null) {
-stored.fail(reason);
-}
+                    stored.fail(reason);
+                }
 
                 OverlayException refusal = refusal(withheld == null ? reason : reason + ", and " + ALONE);
 

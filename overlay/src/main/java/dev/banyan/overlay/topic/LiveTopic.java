@@ -1,16 +1,16 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.listener.SerialExecutor;
 import dev.banyan.overlay.AckRequirement;
-import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.BlockingPublisher;
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.listener.SerialExecutor;
 import java.util.Objects;
 import java.util.concurrent.Flow;
 import java.util.function.BiConsumer;
@@ -44,21 +44,26 @@ final class LiveTopic<T> implements Topic<T> {
     @Override
     public Publisher<T> publisher(PublisherOptions options) {
         return publisher(options, AckRequirement.none());
-}
+    }
 
-@Override
-public Publisher<T> publisher(PublisherOptions options, AckRequirement requirement) {
-return new LivePublisher<>(wiring, codec, options, requirement, new SerialExecutor(wiring.runtime().callbacks()));
+    @Override
+    public Publisher<T> publisher(PublisherOptions options, AckRequirement requirement) {
+        return new LivePublisher<>(
+                wiring,
+                codec,
+                options,
+                requirement,
+                new SerialExecutor(wiring.runtime().callbacks()));
     }
 
     @Override
     public BlockingPublisher<T> blockingPublisher(PublisherOptions options) {
         return blockingPublisher(options, AckRequirement.none());
-}
+    }
 
-@Override
-public BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
-return new LiveBlockingPublisher<>(wiring, codec, options, requirement);
+    @Override
+    public BlockingPublisher<T> blockingPublisher(PublisherOptions options, AckRequirement requirement) {
+        return new LiveBlockingPublisher<>(wiring, codec, options, requirement);
     }
 
     @Override
@@ -74,11 +79,11 @@ return new LiveBlockingPublisher<>(wiring, codec, options, requirement);
 
     @Override
     public Source<Delivery<T>, Subscription> subscribe(SubscribeOptions options) {
-return subscribe(ListenOptions.of(options));
-}
+        return subscribe(ListenOptions.of(options));
+    }
 
-@Override
-public Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
+    @Override
+    public Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
         return Source.fromGraph(
                 new SubscriptionStage<T, Delivery<T>>(wiring, codec, options, (topic, delivery) -> delivery));
     }
@@ -86,22 +91,22 @@ public Source<Delivery<T>, Subscription> subscribe(ListenOptions options) {
     @Override
     public Subscription listen(SubscribeOptions options, Consumer<? super Delivery<T>> listener) {
         return listen(ListenOptions.of(options), listener);
-}
+    }
 
-@Override
-public Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener) {
-Objects.requireNonNull(listener, "listener");
+    @Override
+    public Subscription listen(ListenOptions options, Consumer<? super Delivery<T>> listener) {
+        Objects.requireNonNull(listener, "listener");
         return ListenerSubscription.start(wiring, codec, options, (topic, delivery) -> listener.accept(delivery));
     }
 
     @Override
     public Subscription onMessage(Consumer<? super Delivery.Message<T>> onMessage) {
         return onMessage(ListenOptions.latest(), onMessage);
-}
+    }
 
-@Override
-public Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
-GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
+    @Override
+    public Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
+        GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
         return ListenerSubscription.start(wiring, codec, options, dispatch(onMessage, gap -> gaps.report(name(), gap)));
     }
 
@@ -118,7 +123,8 @@ GapLog gaps = new GapLog(wiring.runtime().nanoClock(), LOG::warn);
             SubscribeOptions options,
             Consumer<? super Delivery.Message<T>> onMessage,
             Consumer<? super Delivery.Gap<T>> onGap) {
-        return ListenerSubscription.startInEventLoop(wiring, codec, ListenOptions.of(options), dispatch(onMessage, onGap));
+        return ListenerSubscription.startInEventLoop(
+                wiring, codec, ListenOptions.of(options), dispatch(onMessage, onGap));
     }
 
     private static <T> BiConsumer<String, Delivery<T>> dispatch(

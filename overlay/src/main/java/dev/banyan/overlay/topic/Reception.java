@@ -1,6 +1,5 @@
 package dev.banyan.overlay.topic;
 
-import java.util.function.ObjLongConsumer;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
@@ -20,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -37,13 +37,13 @@ final class Reception<T> {
         final MessageReader reader;
         boolean ended;
 
-/** Whether messages from before the start time are still being skipped. */
-boolean early;
+        /** Whether messages from before the start time are still being skipped. */
+        boolean early;
 
-/** The last number of the messages that are missing since the last skipped one, and the first; 0 if there are none. */
-long missingTo;
+        /** The last number of the messages that are missing since the last skipped one, and the first; 0 if there are none. */
+        long missingTo;
 
-long missingFrom;
+        long missingFrom;
 
         Reading(StreamId stream, MessageReader reader) {
             this.stream = stream;
@@ -64,10 +64,10 @@ long missingFrom;
     private final ArrayDeque<Delivery<T>> told = new ArrayDeque<>();
     private @Nullable Reading current;
     private String topic = "";
-private Map<PublisherId, Long> processed = Map.of();
-private Optional<Instant> since = Optional.empty();
+    private Map<PublisherId, Long> processed = Map.of();
+    private Optional<Instant> since = Optional.empty();
     private ObjLongConsumer<PublisherId> forOthers = (publisher, number) -> {};
-private long workedOffBytes;
+    private long workedOffBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
     private boolean closed;
@@ -87,17 +87,17 @@ private long workedOffBytes;
     }
 
     /** Sets the messages that are not delivered: those up to these numbers and, of other publishers, those before a time. */
-void skip(Map<PublisherId, Long> numbers, Optional<Instant> before) {
-processed = numbers;
-since = before;
-}
+    void skip(Map<PublisherId, Long> numbers, Optional<Instant> before) {
+        processed = numbers;
+        since = before;
+    }
 
-/** Sets who gets the numbers of the messages that are addressed to other members. */
-void onForOthers(ObjLongConsumer<PublisherId> listener) {
-forOthers = listener;
-}
+    /** Sets who gets the numbers of the messages that are addressed to other members. */
+    void onForOthers(ObjLongConsumer<PublisherId> listener) {
+        forOthers = listener;
+    }
 
-/** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
+    /** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
     long workedOffBytes() {
         return workedOffBytes;
     }
@@ -150,7 +150,7 @@ forOthers = listener;
             workedOffBytes += reader.position() - before;
             if (found == MessageReader.Found.MESSAGE) {
                 return reading.early ? first(reading, reader) : message(reading, reader);
-}
+            }
             if (found == MessageReader.Found.LOST) {
                 return missing(reading, reader.number(), Delivery.Gap.Reason.NO_ROOM);
             }
@@ -162,31 +162,32 @@ forOthers = listener;
     }
 
     /** Whether messages that are missing were published before the start time shows only with the message that follows them. */
-private @Nullable Delivery<T> first(Reading reading, MessageReader reader) {
-if (instant(reader.micros()).isBefore(since.orElseThrow())) {
-reading.missingTo = 0;
-return null;
-}
-endSkipping(reading);
-Optional.ofNullable(message(reading, reader)).ifPresent(told::add);
-return told.poll();
-}
+    private @Nullable Delivery<T> first(Reading reading, MessageReader reader) {
+        if (instant(reader.micros()).isBefore(since.orElseThrow())) {
+            reading.missingTo = 0;
+            return null;
+        }
+        endSkipping(reading);
+        Optional.ofNullable(message(reading, reader)).ifPresent(told::add);
+        return told.poll();
+    }
 
-private void endSkipping(Reading reading) {
-if (reading.early && reading.missingTo > 0) {
-told.add(new Delivery.Gap<>(reading.publisher, reading.missingFrom, reading.missingTo, Delivery.Gap.Reason.RELEASED));
-}
-reading.early = false;
-}
+    private void endSkipping(Reading reading) {
+        if (reading.early && reading.missingTo > 0) {
+            told.add(new Delivery.Gap<>(
+                    reading.publisher, reading.missingFrom, reading.missingTo, Delivery.Gap.Reason.RELEASED));
+        }
+        reading.early = false;
+    }
 
-private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
+    private @Nullable Delivery<T> message(Reading reading, MessageReader reader) {
         ByteBuffer body = reader.body();
         try {
             Headers headers = reader.hasHeaders()
                     ? RecipientHeader.open(HeaderBlock.decode(body), addressees).orElse(null)
                     : Headers.NONE;
             if (headers == null) {
-forOthers.accept(reading.publisher, reader.number());
+                forOthers.accept(reading.publisher, reader.number());
                 return null;
             }
             T value = codec.decode(body);
@@ -234,10 +235,10 @@ forOthers.accept(reading.publisher, reader.number());
         lost.remove(stream);
         long wanted = fromNumber == LiveEffect.StreamStarted.GO_ON ? at.number() + 1 : fromNumber;
         if (known == null) {
-wanted = Math.max(wanted, processed.getOrDefault(reading.publisher, 0L) + 1);
-reading.early = since.isPresent() && !processed.containsKey(reading.publisher);
-}
-// Whatever begins again, nothing is delivered twice.
+            wanted = Math.max(wanted, processed.getOrDefault(reading.publisher, 0L) + 1);
+            reading.early = since.isPresent() && !processed.containsKey(reading.publisher);
+        }
+        // Whatever begins again, nothing is delivered twice.
         goOn(reading, at, known == null ? wanted : known.reader.settled() + 1, Delivery.Gap.Reason.RELEASED);
     }
 
@@ -268,9 +269,9 @@ reading.early = since.isPresent() && !processed.containsKey(reading.publisher);
 
     private void goOn(Reading reading, StreamPosition at, long wantedFrom, Delivery.Gap.Reason reason) {
         if (at.number() >= wantedFrom && reading.early) {
-reading.missingFrom = reading.missingTo == 0 ? wantedFrom : reading.missingFrom;
-reading.missingTo = at.number();
-} else if (at.number() >= wantedFrom) {
+            reading.missingFrom = reading.missingTo == 0 ? wantedFrom : reading.missingFrom;
+            reading.missingTo = at.number();
+        } else if (at.number() >= wantedFrom) {
             told.add(new Delivery.Gap<>(reading.publisher, wantedFrom, at.number(), reason));
         }
         reading.reader.begin(at.number(), wantedFrom);
@@ -283,7 +284,7 @@ reading.missingTo = at.number();
             return;
         }
         reading.ended = true;
-endSkipping(reading);
+        endSkipping(reading);
         reading.reader.forgetUnfinished();
         boolean gone = cause == EndCause.LOST;
         told.add(new Delivery.PublisherEnded<>(
@@ -301,16 +302,16 @@ endSkipping(reading);
     }
 
     void interrupted() {
-topic = "";
-told.add(new Delivery.Gap<>(PublisherId.NONE, 1, 0, Delivery.Gap.Reason.RELEASED));
-}
+        topic = "";
+        told.add(new Delivery.Gap<>(PublisherId.NONE, 1, 0, Delivery.Gap.Reason.RELEASED));
+    }
 
-void replayEnded() {
-topic = "";
-told.add(new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED));
-}
+    void replayEnded() {
+        topic = "";
+        told.add(new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED));
+    }
 
-/** Nothing more is read. */
+    /** Nothing more is read. */
     void close() {
         readings.values().forEach(reading -> reading.reader.drop());
         current = null;

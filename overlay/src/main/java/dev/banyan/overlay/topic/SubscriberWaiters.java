@@ -79,7 +79,7 @@ final class SubscriberWaiters {
         waiting.clear();
     }
 
-synchronized boolean isEmpty() {
-return members == 0;
-}
+    synchronized boolean isEmpty() {
+        return members == 0;
+    }
 }

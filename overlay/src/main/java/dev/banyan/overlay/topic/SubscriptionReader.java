@@ -1,19 +1,19 @@
 package dev.banyan.overlay.topic;
 
-import java.util.function.Consumer;
-import dev.banyan.overlay.topicstore.StoredSubscription;
-import dev.banyan.overlay.topicstore.ReplayRequest;
-import java.util.Optional;
-import dev.banyan.overlay.ListenOptions;
-import java.util.Objects;
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.IncomingStreams;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.topicstore.ReplayRequest;
+import dev.banyan.overlay.topicstore.StoredSubscription;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +26,7 @@ final class SubscriptionReader<T> {
     /** A grant is told when that part of the buffer has been worked off: the sender never runs dry. */
     private static final int GRANTS_PER_BUFFER = 4;
 
-private static final long BACKLOG_BYTES_MAX = 64L << 20;
+    private static final long BACKLOG_BYTES_MAX = 64L << 20;
 
     private final TopicWiring wiring;
     private final int bufferBytes;
@@ -34,7 +34,7 @@ private static final long BACKLOG_BYTES_MAX = 64L << 20;
     private final Reception<T> reception;
     private volatile @Nullable IncomingStreams incoming;
     private volatile @Nullable StoredSubscription durable;
-private volatile long grantedBytes;
+    private volatile long grantedBytes;
     private long grantedNanos;
 
     /**
@@ -50,21 +50,27 @@ private volatile long grantedBytes;
 
     /** Subscribes. */
     void open(ListenOptions options) {
-ReplayRequest request = new ReplayRequest(wiring.key(), options, start(options.basic().start()), policy(options.basic().slowPolicy()), bufferBytes, inbox);
-StoredSubscription replay = wiring.durable().flatMap(stores -> stores.subscribe(request)).orElse(null);
-if (replay == null) {
-reception.skip(options.processed(), options.startTime());
-if (policy(options.basic().slowPolicy()) == SlowPolicy.BLOCK) {
-reception.neverDrop();
-}
-incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
-} else {
-reception.onForOthers(replay::skipped);
-durable = options.durableName().isPresent() ? replay : null;
-incoming = replay;
-}
-grant();
-
+        ReplayRequest request = new ReplayRequest(
+                wiring.key(),
+                options,
+                start(options.basic().start()),
+                policy(options.basic().slowPolicy()),
+                bufferBytes,
+                inbox);
+        StoredSubscription replay =
+                wiring.durable().flatMap(stores -> stores.subscribe(request)).orElse(null);
+        if (replay == null) {
+            reception.skip(options.processed(), options.startTime());
+            if (policy(options.basic().slowPolicy()) == SlowPolicy.BLOCK) {
+                reception.neverDrop();
+            }
+            incoming = wiring.streams().subscribe(wiring.key(), request.start(), request.policy(), inbox);
+        } else {
+            reception.onForOthers(replay::skipped);
+            durable = options.durableName().isPresent() ? replay : null;
+            incoming = replay;
+        }
+        grant();
     }
 
     private static StartAt start(SubscribeOptions.Start start) {
@@ -132,39 +138,42 @@ grant();
     }
 
     /** Has the subscription end after all that the node has received. Any thread, after {@link #open}. */
-void drain() {
-Objects.requireNonNull(incoming).drain();
-}
+    void drain() {
+        Objects.requireNonNull(incoming).drain();
+    }
 
-/** Takes the node's backlog into the inbox, because the node is about to discard it. Any thread. */
-void takeBacklog() {
-Optional.ofNullable(incoming).ifPresent(open -> open.grant(grantedBytes + BACKLOG_BYTES_MAX));
-}
+    /** Takes the node's backlog into the inbox, because the node is about to discard it. Any thread. */
+    void takeBacklog() {
+        Optional.ofNullable(incoming).ifPresent(open -> open.grant(grantedBytes + BACKLOG_BYTES_MAX));
+    }
 
-boolean isDurable() {
-return durable != null;
-}
+    boolean isDurable() {
+        return durable != null;
+    }
 
-/** See {@link dev.banyan.overlay.Subscription#acknowledge}. Any thread. */
-void acknowledge(Delivery<?> delivery) {
-StoredSubscription named = durable;
-if (named != null) {
-named.acknowledge(delivery);
-}
-}
+    /** See {@link dev.banyan.overlay.Subscription#acknowledge}. Any thread. */
+    void acknowledge(Delivery<?> delivery) {
+        StoredSubscription named = durable;
+        if (named != null) {
+            named.acknowledge(delivery);
+        }
+    }
 
-/** Runs a task once a durable name is free and its position is on disk; at once without one. It receives the failure to save, if any. After {@link #close}. */
-@SuppressWarnings("FutureReturnValueIgnored") // the task receives the failure
-void whenReleased(Consumer<@Nullable Throwable> task) {
-StoredSubscription named = durable;
-if (named == null) {
-task.accept(null);
-} else {
-named.release().whenCompleteAsync((saved, unsaved) -> task.accept(unsaved), wiring.runtime().callbacks());
-}
-}
+    /** Runs a task once a durable name is free and its position is on disk; at once without one. It receives the failure to save, if any. After {@link #close}. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the task receives the failure
+    void whenReleased(Consumer<@Nullable Throwable> task) {
+        StoredSubscription named = durable;
+        if (named == null) {
+            task.accept(null);
+        } else {
+            named.release()
+                    .whenCompleteAsync(
+                            (saved, unsaved) -> task.accept(unsaved),
+                            wiring.runtime().callbacks());
+        }
+    }
 
-private void grant() {
+    private void grant() {
         long may = reception.workedOffBytes() + bufferBytes;
         if (incoming != null && isGrantDue(may - grantedBytes)) {
             grantedBytes = may;

@@ -1,9 +1,8 @@
 package dev.banyan.overlay.topic;
 
-import org.jspecify.annotations.Nullable;
 import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +20,7 @@ import org.apache.pekko.stream.stage.AbstractGraphStageWithMaterializedValue;
 import org.apache.pekko.stream.stage.AbstractOutHandler;
 import org.apache.pekko.stream.stage.AsyncCallback;
 import org.apache.pekko.stream.stage.GraphStageLogic;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A subscription as a source, read on the stream's own thread.
@@ -70,9 +70,9 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         private final AsyncCallback<NotUsed> work = createAsyncCallback(unused -> work());
         private final AsyncCallback<NotUsed> end = createAsyncCallback(unused -> completeStage());
         private final AsyncCallback<NotUsed> drain = createAsyncCallback(unused -> drainReader());
-private final CompletableFuture<Done> ended = new CompletableFuture<>();
+        private final CompletableFuture<Done> ended = new CompletableFuture<>();
         private final SubscriptionReader<T> reader;
-private @Nullable OverlayException failure;
+        private @Nullable OverlayException failure;
 
         Logic(Attributes attributes) {
             super(shape);
@@ -105,21 +105,21 @@ private @Nullable OverlayException failure;
         }
 
         @Override
-public CompletionStage<Done> drain() {
-drain.invoke(NotUsed.getInstance());
-return ended;
-}
+        public CompletionStage<Done> drain() {
+            drain.invoke(NotUsed.getInstance());
+            return ended;
+        }
 
-@Override
-public void acknowledge(Delivery<?> delivery) {
-reader.acknowledge(delivery);
-}
+        @Override
+        public void acknowledge(Delivery<?> delivery) {
+            reader.acknowledge(delivery);
+        }
 
-private void drainReader() {
-reader.drain();
-}
+        private void drainReader() {
+            reader.drain();
+        }
 
-@Override
+        @Override
         public void preStart() {
             reader.open(options);
         }
@@ -128,14 +128,14 @@ reader.drain();
         public void postStop() {
             reader.close();
             OverlayException failed = failure;
-reader.whenReleased(unsaved -> wiring.runtime().callbacks().execute(() -> {
-Throwable cause = failed == null ? unsaved : failed;
-if (cause == null) {
-ended.complete(Done.getInstance());
-} else {
-ended.completeExceptionally(cause);
-}
-}));
+            reader.whenReleased(unsaved -> wiring.runtime().callbacks().execute(() -> {
+                Throwable cause = failed == null ? unsaved : failed;
+                if (cause == null) {
+                    ended.complete(Done.getInstance());
+                } else {
+                    ended.completeExceptionally(cause);
+                }
+            }));
         }
 
         private void work() {

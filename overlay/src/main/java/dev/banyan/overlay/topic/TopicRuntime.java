@@ -1,13 +1,10 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.listener.ListenerThreads;
-import io.netty.util.concurrent.DefaultThreadFactory;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
@@ -23,7 +20,6 @@ record TopicRuntime(
         LongSupplier microClock, LongSupplier nanoClock, Timer timer, Executor callbacks, Executor listeners) {
     private static final long MICROS_PER_SECOND = 1_000_000;
     private static final int NANOS_PER_MICRO = 1_000;
-    
 
     /** Runs something later. */
     interface Timer {

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.topic;
 
-import dev.banyan.overlay.topicstore.DurableSettings;
 import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.LiveSettings;
+import dev.banyan.overlay.topicstore.DurableSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
@@ -32,7 +32,8 @@ public record TopicSettings(
         long unfinishedLimitBytes,
         int messageBytesMax,
         int receiptLimit,
-        int lostLimit, DurableSettings durable) {
+        int lostLimit,
+        DurableSettings durable) {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
     private static final int GIB = 1 << 30;
@@ -65,6 +66,7 @@ public record TopicSettings(
                 unfinished,
                 message,
                 live.receiptLimit(),
-                live.tombstoneLimit(), DurableSettings.from(topic, message, live.retain()));
+                live.tombstoneLimit(),
+                DurableSettings.from(topic, message, live.retain()));
     }
 }

@@ -1,9 +1,9 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.topicstore.DurableTopics;
 import java.util.Optional;
 import java.util.Set;
-import dev.banyan.overlay.live.LiveStreams;
 
 /**
  * What the publishers and subscriptions of a topic use.
@@ -19,4 +19,6 @@ record TopicWiring(
         TopicSettings settings,
         TopicRuntime runtime,
         RecipientResolver addressees,
-        Set<ListenerSubscription<?>> listeners, String key, Optional<DurableTopics> durable) {}
+        Set<ListenerSubscription<?>> listeners,
+        String key,
+        Optional<DurableTopics> durable) {}

@@ -1,10 +1,5 @@
 package dev.banyan.overlay.topic;
 
-import java.util.Optional;
-import dev.banyan.overlay.topicstore.DurableTopics;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
@@ -14,8 +9,13 @@ import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicUse;
+import dev.banyan.overlay.topicstore.DurableTopics;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
 
 /** The topics of a group. Any thread. */
@@ -25,8 +25,8 @@ public final class Topics {
     private final TopicSettings settings;
     private final TopicRuntime runtime;
     private final RecipientResolver addressees;
-private final Optional<DurableTopics> durable;
-private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeySet();
+    private final Optional<DurableTopics> durable;
+    private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeySet();
 
     /**
      * @param group its name
@@ -37,18 +37,30 @@ private final Set<ListenerSubscription<?>> listeners = ConcurrentHashMap.newKeyS
             LiveStreams streams,
             TopicSettings settings,
             LongSupplier nanoClock,
-            RecipientResolver addressees, DurableTopics durable) {
-this(group, streams, settings, TopicRuntime.of(nanoClock), addressees, Optional.of(durable));
-}
+            RecipientResolver addressees,
+            DurableTopics durable) {
+        this(group, streams, settings, TopicRuntime.of(nanoClock), addressees, Optional.of(durable));
+    }
 
-/** Topics on live streams alone. */
-Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees) {
-this(group, streams, settings, runtime, addressees, Optional.empty());
-}
+    /** Topics on live streams alone. */
+    Topics(
+            String group,
+            LiveStreams streams,
+            TopicSettings settings,
+            TopicRuntime runtime,
+            RecipientResolver addressees) {
+        this(group, streams, settings, runtime, addressees, Optional.empty());
+    }
 
-private Topics(String group, LiveStreams streams, TopicSettings settings, TopicRuntime runtime, RecipientResolver addressees, Optional<DurableTopics> durable) {
-this.durable = durable;
-this.group = group;
+    private Topics(
+            String group,
+            LiveStreams streams,
+            TopicSettings settings,
+            TopicRuntime runtime,
+            RecipientResolver addressees,
+            Optional<DurableTopics> durable) {
+        this.durable = durable;
+        this.group = group;
         this.streams = streams;
         this.settings = settings;
         this.runtime = runtime;
@@ -56,11 +68,14 @@ this.group = group;
     }
 
     /** Call before the node leaves. The result completes when it has left and the listeners have handled all that it had received. */
-public CompletableFuture<?> finishListeners() {
-return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.stopping().stream()).toArray(CompletableFuture<?>[]::new)).handle((done, failure) -> failure == null);
-}
+    public CompletableFuture<?> finishListeners() {
+        return CompletableFuture.allOf(listeners.stream()
+                        .flatMap(listener -> listener.stopping().stream())
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((done, failure) -> failure == null);
+    }
 
-/** What the topics of the group take at this node. */
+    /** What the topics of the group take at this node. */
     public CompletionStage<TopicStats> stats() {
         return streams.use()
                 .thenApply(use -> new TopicStats(
@@ -80,7 +95,10 @@ return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.s
 
     /** Those that this node knows, by name. */
     public CompletionStage<List<TopicUse>> known() {
-        return streams.topics().thenApply(all -> all.stream().filter(use -> !TopicFilter.isInternal(use.topic())).toList());
+        return streams.topics()
+                .thenApply(all -> all.stream()
+                        .filter(use -> !TopicFilter.isInternal(use.topic()))
+                        .toList());
     }
 
     /**
@@ -91,13 +109,14 @@ return CompletableFuture.allOf(listeners.stream().flatMap(listener -> listener.s
     public <T> Topic<T> topic(String name, TopicCodec<T> codec) {
         try {
             if (TopicFilter.isInternal(StreamId.checkedTopic(name))) {
-throw new IllegalArgumentException("the prefix " + TopicFilter.INTERNAL_PREFIX + " is reserved");
-}
+                throw new IllegalArgumentException("the prefix " + TopicFilter.INTERNAL_PREFIX + " is reserved");
+            }
         } catch (IllegalArgumentException e) {
             throw new OverlayException(
                     "invalid topic name '" + name + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LiveTopic<>(new TopicWiring(name, streams, settings, runtime, addressees, listeners, name, durable), codec);
+        return new LiveTopic<>(
+                new TopicWiring(name, streams, settings, runtime, addressees, listeners, name, durable), codec);
     }
 
     /**
@@ -113,6 +132,8 @@ throw new IllegalArgumentException("the prefix " + TopicFilter.INTERNAL_PREFIX +
             throw new OverlayException(
                     "invalid topic pattern '" + pattern + "' in group " + group + ": " + e.getMessage(), e);
         }
-        return new LivePattern<>(new TopicWiring(pattern, streams, settings, runtime, addressees, listeners, filter.key(), durable), codec);
+        return new LivePattern<>(
+                new TopicWiring(pattern, streams, settings, runtime, addressees, listeners, filter.key(), durable),
+                codec);
     }
 }

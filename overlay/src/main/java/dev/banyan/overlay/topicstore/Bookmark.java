@@ -1,42 +1,41 @@
 package dev.banyan.overlay.topicstore;
 
-
 /** How far a subscription has processed one stream. */
 final class Bookmark {
-final StreamKey stream;
+    final StreamKey stream;
 
-/** All messages up to this number are processed or unwanted. */
-long done;
+    /** All messages up to this number are processed or unwanted. */
+    long done;
 
-/** The highest number that is known to exist. */
-long known;
+    /** The highest number that is known to exist. */
+    long known;
 
-boolean closed;
+    boolean closed;
 
-/** Whether messages from before the start time are still being skipped. */
-boolean early;
+    /** Whether messages from before the start time are still being skipped. */
+    boolean early;
 
-/** The latest run of skipped messages, which counts as processed once its predecessor does. */
-private long skippedFrom;
+    /** The latest run of skipped messages, which counts as processed once its predecessor does. */
+    private long skippedFrom;
 
-private long skippedTo;
+    private long skippedTo;
 
-Bookmark(StreamKey stream) {
-this.stream = stream;
-}
+    Bookmark(StreamKey stream) {
+        this.stream = stream;
+    }
 
-void acknowledge(long number) {
-done = Math.max(done, number);
-if (done + 1 >= skippedFrom) {
-done = Math.max(done, skippedTo);
-}
-}
+    void acknowledge(long number) {
+        done = Math.max(done, number);
+        if (done + 1 >= skippedFrom) {
+            done = Math.max(done, skippedTo);
+        }
+    }
 
-void skip(long from, long to) {
-if (from != skippedTo + 1) {
-skippedFrom = from;
-}
-skippedTo = to;
-acknowledge(done);
-}
+    void skip(long from, long to) {
+        if (from != skippedTo + 1) {
+            skippedFrom = from;
+        }
+        skippedTo = to;
+        acknowledge(done);
+    }
 }

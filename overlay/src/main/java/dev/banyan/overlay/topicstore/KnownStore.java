@@ -1,9 +1,9 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.live.core.StreamId;
-import java.util.Objects;
-import java.util.List;
 import dev.banyan.overlay.live.core.TopicFilter;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * A storing node.
@@ -13,55 +13,67 @@ import dev.banyan.overlay.live.core.TopicFilter;
  * @param patterns empty if the node no longer stores anything
  * @param offlineSinceMillis 0 while it is online
  */
-record KnownStore(String node, long id, String address, List<String> patterns, long maxAgeMillis, long offlineSinceMillis) {
-boolean online() {
-return offlineSinceMillis == 0;
-}
+record KnownStore(
+        String node, long id, String address, List<String> patterns, long maxAgeMillis, long offlineSinceMillis) {
+    boolean online() {
+        return offlineSinceMillis == 0;
+    }
 
-/** Whether a record from a peer or a file is usable. */
-boolean isValid() {
-if (node == null || address == null || patterns == null || patterns.size() > DurableSettings.PATTERNS_MAX || patterns.stream().anyMatch(Objects::isNull) || maxAgeMillis < 0 || offlineSinceMillis < 0) {
-return false;
-}
-try {
-for (String pattern : patterns) {
-TopicFilter unused = new TopicFilter(pattern);
-}
-StreamId.checkedTopic(address);
-return true;
-} catch (IllegalArgumentException e) {
-return false;
-}
-}
+    /** Whether a record from a peer or a file is usable. */
+    boolean isValid() {
+        if (node == null
+                || address == null
+                || patterns == null
+                || patterns.size() > DurableSettings.PATTERNS_MAX
+                || patterns.stream().anyMatch(Objects::isNull)
+                || maxAgeMillis < 0
+                || offlineSinceMillis < 0) {
+            return false;
+        }
+        try {
+            for (String pattern : patterns) {
+                TopicFilter unused = new TopicFilter(pattern);
+            }
+            StreamId.checkedTopic(address);
+            return true;
+        } catch (IllegalArgumentException e) {
+            return false;
+        }
+    }
 
-KnownStore offline(long nowMillis) {
-return online() || offlineSinceMillis > nowMillis ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis) : this;
-}
+    KnownStore offline(long nowMillis) {
+        return online() || offlineSinceMillis > nowMillis
+                ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis)
+                : this;
+    }
 
-/** Whether it stores a topic, or some topic that matches the key of a pattern. */
-boolean storesAnyOf(String key) {
-return stores(key, false);
-}
+    /** Whether it stores a topic, or some topic that matches the key of a pattern. */
+    boolean storesAnyOf(String key) {
+        return stores(key, false);
+    }
 
-/** Whether it stores a topic, or every topic that matches the key of a pattern. */
-boolean storesAllOf(String key) {
-return stores(key, true);
-}
+    /** Whether it stores a topic, or every topic that matches the key of a pattern. */
+    boolean storesAllOf(String key) {
+        return stores(key, true);
+    }
 
-private boolean stores(String key, boolean all) {
-TopicFilter wanted = TopicFilter.ofKey(key);
-return patterns.stream().anyMatch(pattern -> wanted == null ? new TopicFilter(pattern).matches(key) : overlaps(pattern.split("\\.", -1), wanted.text().split("\\.", -1), all));
-}
+    private boolean stores(String key, boolean all) {
+        TopicFilter wanted = TopicFilter.ofKey(key);
+        return patterns.stream()
+                .anyMatch(pattern -> wanted == null
+                        ? new TopicFilter(pattern).matches(key)
+                        : overlaps(pattern.split("\\.", -1), wanted.text().split("\\.", -1), all));
+    }
 
-private static boolean overlaps(String[] stored, String[] wanted, boolean all) {
-for (int i = 0; i < Math.min(stored.length, wanted.length); i++) {
-if (stored[i].equals(">") || wanted[i].equals(">")) {
-return !all || stored[i].equals(">");
-}
-if (!stored[i].equals("*") && !stored[i].equals(wanted[i]) && (all || !wanted[i].equals("*"))) {
-return false;
-}
-}
-return stored.length == wanted.length;
-}
+    private static boolean overlaps(String[] stored, String[] wanted, boolean all) {
+        for (int i = 0; i < Math.min(stored.length, wanted.length); i++) {
+            if (stored[i].equals(">") || wanted[i].equals(">")) {
+                return !all || stored[i].equals(">");
+            }
+            if (!stored[i].equals("*") && !stored[i].equals(wanted[i]) && (all || !wanted[i].equals("*"))) {
+                return false;
+            }
+        }
+        return stored.length == wanted.length;
+    }
 }

@@ -1,196 +1,196 @@
 package dev.banyan.overlay.topicstore;
 
-import java.util.TreeMap;
-import java.util.NavigableMap;
-import dev.banyan.overlay.live.core.EndCause;
-import java.util.Map;
-import java.util.Iterator;
-import java.util.OptionalLong;
 import dev.banyan.overlay.live.SubscriberListener;
+import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
-import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.Unpooled;
+import java.util.Iterator;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /** Puts the live and the stored chunks of one stream in order, without duplicates. No clock, no IO. */
 final class MergedStream {
-/** The listener and the byte counts that the streams of a subscription share. */
-static final class Output {
-final SubscriberListener listener;
-final long sinceMicros;
+    /** The listener and the byte counts that the streams of a subscription share. */
+    static final class Output {
+        final SubscriberListener listener;
+        final long sinceMicros;
 
-/** Whether delivery counts as processing, as it does without a durable name. */
-final boolean acknowledges;
+        /** Whether delivery counts as processing, as it does without a durable name. */
+        final boolean acknowledges;
 
-long sentBytes;
-long bufferedBytes;
+        long sentBytes;
+        long bufferedBytes;
 
-/** The buffered bytes that hold back live delivery, because they must not be dropped. */
-long pinnedBytes;
+        /** The buffered bytes that hold back live delivery, because they must not be dropped. */
+        long pinnedBytes;
 
-Output(SubscriberListener listener, long sinceMicros, boolean acknowledges) {
-this.listener = listener;
-this.sinceMicros = sinceMicros;
-this.acknowledges = acknowledges;
-}
-}
+        Output(SubscriberListener listener, long sinceMicros, boolean acknowledges) {
+            this.listener = listener;
+            this.sinceMicros = sinceMicros;
+            this.acknowledges = acknowledges;
+        }
+    }
 
-private record Buffered(Chunk chunk, boolean pinned) {}
+    private record Buffered(Chunk chunk, boolean pinned) {}
 
-final Bookmark bookmark;
+    final Bookmark bookmark;
 
-/** The last number that the listener has been given or does not want. */
-long sent;
+    /** The last number that the listener has been given or does not want. */
+    long sent;
 
-/** The stream keeps its turn until it has reached this number, so that a replay follows the order of the store. */
-long goal;
+    /** The stream keeps its turn until it has reached this number, so that a replay follows the order of the store. */
+    long goal;
 
-/** Missing messages up to this number are no gap if nothing precedes them: the subscription starts with the earliest one. */
-long optionalUpTo;
+    /** Missing messages up to this number are no gap if nothing precedes them: the subscription starts with the earliest one. */
+    long optionalUpTo;
 
-boolean stored;
-boolean storeOnline;
-boolean live;
-boolean lost;
-GapReason gapReason = GapReason.RELEASED;
+    boolean stored;
+    boolean storeOnline;
+    boolean live;
+    boolean lost;
+    GapReason gapReason = GapReason.RELEASED;
 
-/** Since when the next message has been on its way to a store. */
-OptionalLong inFlightSinceNanos = OptionalLong.empty();
+    /** Since when the next message has been on its way to a store. */
+    OptionalLong inFlightSinceNanos = OptionalLong.empty();
 
-private final Output output;
-private final StreamId id;
-private final NavigableMap<Long, Buffered> buffer = new TreeMap<>();
-private boolean announced;
+    private final Output output;
+    private final StreamId id;
+    private final NavigableMap<Long, Buffered> buffer = new TreeMap<>();
+    private boolean announced;
 
-MergedStream(Bookmark bookmark, Output output) {
-this.bookmark = bookmark;
-this.output = output;
-this.id = bookmark.stream.toStreamId();
-this.sent = bookmark.done;
-}
+    MergedStream(Bookmark bookmark, Output output) {
+        this.bookmark = bookmark;
+        this.output = output;
+        this.id = bookmark.stream.toStreamId();
+        this.sent = bookmark.done;
+    }
 
-boolean isBehind() {
-return sent < bookmark.known;
-}
+    boolean isBehind() {
+        return sent < bookmark.known;
+    }
 
-/** The last number before the buffered messages. */
-long holeEnd() {
-return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
-}
+    /** The last number before the buffered messages. */
+    long holeEnd() {
+        return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
+    }
 
-void add(Chunk chunk, boolean pinned) {
-bookmark.known = Math.max(bookmark.known, chunk.last());
-skipEarly(chunk);
-Buffered same = buffer.get(chunk.first());
-if (chunk.last() > sent && (same == null || same.chunk().last() < chunk.last())) {
-if (same != null) {
-count(same, -1);
-}
-Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()));
-buffer.put(chunk.first(), added);
-count(added, 1);
-}
-}
+    void add(Chunk chunk, boolean pinned) {
+        bookmark.known = Math.max(bookmark.known, chunk.last());
+        skipEarly(chunk);
+        Buffered same = buffer.get(chunk.first());
+        if (chunk.last() > sent && (same == null || same.chunk().last() < chunk.last())) {
+            if (same != null) {
+                count(same, -1);
+            }
+            Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()));
+            buffer.put(chunk.first(), added);
+            count(added, 1);
+        }
+    }
 
-/** A message from before the start time shows that its predecessors are unwanted too. */
-void skipEarly(Chunk chunk) {
-if (bookmark.early) {
-long wanted = chunk.firstSince(output.sinceMicros);
-if (wanted > chunk.first()) {
-skipTo(wanted - 1);
-}
-// From here on, the publisher's clock may go back without effect.
-bookmark.early = wanted > chunk.last() || wanted > sent + 1;
-}
-}
+    /** A message from before the start time shows that its predecessors are unwanted too. */
+    void skipEarly(Chunk chunk) {
+        if (bookmark.early) {
+            long wanted = chunk.firstSince(output.sinceMicros);
+            if (wanted > chunk.first()) {
+                skipTo(wanted - 1);
+            }
+            // From here on, the publisher's clock may go back without effect.
+            bookmark.early = wanted > chunk.last() || wanted > sent + 1;
+        }
+    }
 
-private void count(Buffered buffered, int sign) {
-long bytes = (long) sign * buffered.chunk().bytes().length;
-output.bufferedBytes += bytes;
-output.pinnedBytes += buffered.pinned() ? bytes : 0;
-}
+    private void count(Buffered buffered, int sign) {
+        long bytes = (long) sign * buffered.chunk().bytes().length;
+        output.bufferedBytes += bytes;
+        output.pinnedBytes += buffered.pinned() ? bytes : 0;
+    }
 
-/** Drops the oldest chunks that a store can supply again. The newest ones let the stream return to live delivery. */
-void shrinkTo(long limitBytes) {
-for (Iterator<Buffered> oldest = buffer.values().iterator(); output.bufferedBytes > limitBytes && oldest.hasNext(); ) {
-Buffered buffered = oldest.next();
-if (!buffered.pinned()) {
-count(buffered, -1);
-oldest.remove();
+    /** Drops the oldest chunks that a store can supply again. The newest ones let the stream return to live delivery. */
+    void shrinkTo(long limitBytes) {
+        for (Iterator<Buffered> oldest = buffer.values().iterator();
+                output.bufferedBytes > limitBytes && oldest.hasNext(); ) {
+            Buffered buffered = oldest.next();
+            if (!buffered.pinned()) {
+                count(buffered, -1);
+                oldest.remove();
+            }
+        }
+    }
 
-}
-}
-}
+    /** Returns false if the next message is not buffered. */
+    boolean sendBuffered() {
+        Map.Entry<Long, Buffered> first = buffer.firstEntry();
+        return first != null && send(first.getValue().chunk());
+    }
 
-/** Returns false if the next message is not buffered. */
-boolean sendBuffered() {
-Map.Entry<Long, Buffered> first = buffer.firstEntry();
-return first != null && send(first.getValue().chunk());
-}
+    /** Returns false if a hole precedes the chunk. */
+    boolean send(Chunk chunk) {
+        skipEarly(chunk);
+        if (chunk.first() > sent + 1) {
+            return false;
+        }
+        if (chunk.last() > sent) {
+            byte[] bytes = chunk.slice(sent + 1, chunk.last()).bytes();
+            announce();
+            output.sentBytes += bytes.length;
+            output.listener.delivered(id, Unpooled.wrappedBuffer(bytes));
+            moveTo(chunk.last());
+        }
+        return true;
+    }
 
-/** Returns false if a hole precedes the chunk. */
-boolean send(Chunk chunk) {
-skipEarly(chunk);
-if (chunk.first() > sent + 1) {
-return false;
-}
-if (chunk.last() > sent) {
-byte[] bytes = chunk.slice(sent + 1, chunk.last()).bytes();
-announce();
-output.sentBytes += bytes.length;
-output.listener.delivered(id, Unpooled.wrappedBuffer(bytes));
-moveTo(chunk.last());
-}
-return true;
-}
+    void skipTo(long number) {
+        if (number > sent) {
+            bookmark.skip(sent + 1, number);
+            moveTo(number);
+        }
+    }
 
-void skipTo(long number) {
-if (number > sent) {
-bookmark.skip(sent + 1, number);
-moveTo(number);
-}
-}
+    /** Reports the messages up to a number as missing. */
+    void giveUpTo(long number) {
+        skipTo(Math.min(number, optionalUpTo));
+        if (number > sent) {
+            announce();
+            output.listener.gap(id, new StreamPosition(number, 0), stored ? GapReason.RELEASED : gapReason);
+            moveTo(number);
+        }
+    }
 
-/** Reports the messages up to a number as missing. */
-void giveUpTo(long number) {
-skipTo(Math.min(number, optionalUpTo));
-if (number > sent) {
-announce();
-output.listener.gap(id, new StreamPosition(number, 0), stored ? GapReason.RELEASED : gapReason);
-moveTo(number);
-}
-}
+    private void moveTo(long number) {
+        sent = number;
+        inFlightSinceNanos = OptionalLong.empty();
+        if (output.acknowledges) {
+            bookmark.acknowledge(number);
+        }
+        while (!buffer.isEmpty() && buffer.firstEntry().getValue().chunk().last() <= sent) {
+            count(buffer.pollFirstEntry().getValue(), -1);
+        }
+    }
 
-private void moveTo(long number) {
-sent = number;
-inFlightSinceNanos = OptionalLong.empty();
-if (output.acknowledges) {
-bookmark.acknowledge(number);
-}
-while (!buffer.isEmpty() && buffer.firstEntry().getValue().chunk().last() <= sent) {
-count(buffer.pollFirstEntry().getValue(), -1);
-}
-}
+    private void announce() {
+        bookmark.early = false;
+        optionalUpTo = 0;
+        if (!announced) {
+            announced = true;
+            output.listener.started(id, new StreamPosition(sent, 0), sent + 1);
+        }
+    }
 
-private void announce() {
-bookmark.early = false;
-optionalUpTo = 0;
-if (!announced) {
-announced = true;
-output.listener.started(id, new StreamPosition(sent, 0), sent + 1);
-}
-}
+    /** Reports the end of the publisher, if it has ended and has delivered something. */
+    void endIfOver() {
+        if (announced && (bookmark.closed || lost)) {
+            announced = false;
+            output.listener.ended(id, bookmark.closed ? EndCause.CLOSED : EndCause.LOST);
+        }
+    }
 
-/** Reports the end of the publisher, if it has ended and has delivered something. */
-void endIfOver() {
-if (announced && (bookmark.closed || lost)) {
-announced = false;
-output.listener.ended(id, bookmark.closed ? EndCause.CLOSED : EndCause.LOST);
-}
-}
-
-/** Whether its bookmark says all that there is to know. */
-boolean isDispensable() {
-return !live && !isBehind() && bookmark.done >= sent && !(announced && (bookmark.closed || lost));
-}
+    /** Whether its bookmark says all that there is to know. */
+    boolean isDispensable() {
+        return !live && !isBehind() && bookmark.done >= sent && !(announced && (bookmark.closed || lost));
+    }
 }

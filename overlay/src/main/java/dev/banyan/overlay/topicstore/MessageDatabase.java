@@ -1,41 +1,41 @@
 package dev.banyan.overlay.topicstore;
 
-import java.util.HashMap;
-import java.util.Comparator;
-import dev.banyan.overlay.status.DurableReport;
-import java.util.Optional;
-import java.util.stream.Collectors;
-import dev.banyan.overlay.live.core.TopicFilter;
-import java.util.Map;
-import java.util.UUID;
-import java.util.Objects;
 import dev.banyan.overlay.PublisherId;
-import java.util.List;
+import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.status.DurableReport;
 import java.io.IOException;
-import java.util.LinkedHashMap;
-import java.util.stream.Stream;
-import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
-import java.sql.SQLException;
 import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The stored messages of one group. All state is in the file, so a failed transaction leaves nothing to undo. Blocks; one thread at a time. */
 final class MessageDatabase implements AutoCloseable {
-/** Streams without messages that are kept, so that subscribers get exact gaps. */
-static final int TOMBSTONES_MAX = 100_000;
+    /** Streams without messages that are kept, so that subscribers get exact gaps. */
+    static final int TOMBSTONES_MAX = 100_000;
 
-private static final int VERSION = 1;
+    private static final int VERSION = 1;
 
-/** Counted for each chunk against the size limit, for its rows and index entries. */
-private static final int ROW_BYTES = 256;
+    /** Counted for each chunk against the size limit, for its rows and index entries. */
+    private static final int ROW_BYTES = 256;
 
-private static final int RESPONSE_BYTES = 256 << 10;
-private static final int INLINE_BYTES_MAX = 4 << 10;
-private static final int ROWS_MAX = 512;
-private static final int FREE_PAGES_MAX = 1024;
-private static final long HEARTBEAT_MILLIS = 10_000;
+    private static final int RESPONSE_BYTES = 256 << 10;
+    private static final int INLINE_BYTES_MAX = 4 << 10;
+    private static final int ROWS_MAX = 512;
+    private static final int FREE_PAGES_MAX = 1024;
+    private static final long HEARTBEAT_MILLIS = 10_000;
 
-private static final String SCHEMA = """
+    private static final String SCHEMA = """
     CREATE TABLE counters (name TEXT PRIMARY KEY, value INTEGER) WITHOUT ROWID;
     CREATE TABLE peers (node TEXT PRIMARY KEY, scope TEXT, revision INTEGER) WITHOUT ROWID;
     CREATE TABLE streams (id INTEGER PRIMARY KEY, topic TEXT, node TEXT, life INTEGER, number INTEGER,
@@ -50,252 +50,368 @@ private static final String SCHEMA = """
     CREATE INDEX ages ON chunks (stored);
     """;
 
-private static final String CHUNKS = "SELECT id, stream, first, last, micros, stored, length(content) FROM chunks ";
+    private static final String CHUNKS = "SELECT id, stream, first, last, micros, stored, length(content) FROM chunks ";
 
-private record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros) {
-static StreamRow read(ResultSet row) throws SQLException {
-StreamKey key = new StreamKey(row.getString("topic"), new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
-NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
-StreamSummary summary = new StreamSummary(key, row.getLong("revision"), synced, row.getLong("last"), row.getBoolean("closed"), row.getLong("micros"),  List.of());
-return new StreamRow(row.getLong("id"), summary, row.getLong("bytes"), row.getLong("expired"), row.getLong("expired_micros"));
-}
-}
+    private record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros) {
+        static StreamRow read(ResultSet row) throws SQLException {
+            StreamKey key = new StreamKey(
+                    row.getString("topic"),
+                    new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
+            NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
+            StreamSummary summary = new StreamSummary(
+                    key,
+                    row.getLong("revision"),
+                    synced,
+                    row.getLong("last"),
+                    row.getBoolean("closed"),
+                    row.getLong("micros"),
+                    List.of());
+            return new StreamRow(
+                    row.getLong("id"),
+                    summary,
+                    row.getLong("bytes"),
+                    row.getLong("expired"),
+                    row.getLong("expired_micros"));
+        }
+    }
 
-private record ChunkRow(long id, long stream, long first, long last, long micros, long storedMillis, long bytes) {
-static ChunkRow read(ResultSet row) throws SQLException {
-return new ChunkRow(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getLong(5), row.getLong(6), row.getLong(7));
-}
-}
+    private record ChunkRow(long id, long stream, long first, long last, long micros, long storedMillis, long bytes) {
+        static ChunkRow read(ResultSet row) throws SQLException {
+            return new ChunkRow(
+                    row.getLong(1),
+                    row.getLong(2),
+                    row.getLong(3),
+                    row.getLong(4),
+                    row.getLong(5),
+                    row.getLong(6),
+                    row.getLong(7));
+        }
+    }
 
-private final Sqlite sql;
-private final DurableSettings settings;
-private final long id;
+    private final Sqlite sql;
+    private final DurableSettings settings;
+    private final long id;
 
-/** Takes over the connection. */
-MessageDatabase(Sqlite sql, DurableSettings settings) throws SQLException, IOException {
-this.sql = sql;
-this.settings = settings;
-try {
-if (sql.number("PRAGMA user_version") == 0) {
-sql.transaction(() -> {
-sql.script(SCHEMA + "PRAGMA user_version = " + VERSION);
-raise("id", UUID.randomUUID().getMostSignificantBits());
-});
-}
-Encoding.checkVersion((int) sql.number("PRAGMA user_version"), VERSION);
-this.id = counter("id");
-} catch (SQLException | IOException e) {
-sql.close();
-throw e;
-}
-}
+    /** Takes over the connection. */
+    MessageDatabase(Sqlite sql, DurableSettings settings) throws SQLException, IOException {
+        this.sql = sql;
+        this.settings = settings;
+        try {
+            if (sql.number("PRAGMA user_version") == 0) {
+                sql.transaction(() -> {
+                    sql.script(SCHEMA + "PRAGMA user_version = " + VERSION);
+                    raise("id", UUID.randomUUID().getMostSignificantBits());
+                });
+            }
+            Encoding.checkVersion((int) sql.number("PRAGMA user_version"), VERSION);
+            this.id = counter("id");
+        } catch (SQLException | IOException e) {
+            sql.close();
+            throw e;
+        }
+    }
 
-/** Random, and never 0. */
-long id() {
-return id;
-}
+    /** Random, and never 0. */
+    long id() {
+        return id;
+    }
 
-private long counter(String name) throws SQLException {
-return sql.number("SELECT value FROM counters WHERE name = ?", name);
-}
+    private long counter(String name) throws SQLException {
+        return sql.number("SELECT value FROM counters WHERE name = ?", name);
+    }
 
-private void raise(String name, long value) throws SQLException {
-sql.update("INSERT INTO counters VALUES (?, ?) ON CONFLICT DO UPDATE SET value = max(value, excluded.value)", name, value);
-}
+    private void raise(String name, long value) throws SQLException {
+        sql.update(
+                "INSERT INTO counters VALUES (?, ?) ON CONFLICT DO UPDATE SET value = max(value, excluded.value)",
+                name,
+                value);
+    }
 
-private void addBytes(long bytes) throws SQLException {
-sql.update("INSERT INTO counters VALUES ('bytes', ?) ON CONFLICT DO UPDATE SET value = value + excluded.value", bytes);
-}
+    private void addBytes(long bytes) throws SQLException {
+        sql.update(
+                "INSERT INTO counters VALUES ('bytes', ?) ON CONFLICT DO UPDATE SET value = value + excluded.value",
+                bytes);
+    }
 
-private Optional<StreamRow> find(StreamKey key) throws SQLException {
-return sql.query("SELECT * FROM streams WHERE topic = ? AND node = ? AND life = ? AND number = ?", StreamRow::read, key.topic(), key.publisher().node(), key.publisher().life(), key.publisher().number()).stream().findFirst();
-}
+    private Optional<StreamRow> find(StreamKey key) throws SQLException {
+        return sql
+                .query(
+                        "SELECT * FROM streams WHERE topic = ? AND node = ? AND life = ? AND number = ?",
+                        StreamRow::read,
+                        key.topic(),
+                        key.publisher().node(),
+                        key.publisher().life(),
+                        key.publisher().number())
+                .stream()
+                .findFirst();
+    }
 
-NumberRanges synced(StreamKey key) throws SQLException {
-return find(key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
-}
+    NumberRanges synced(StreamKey key) throws SQLException {
+        return find(key).map(row -> row.summary().synced()).orElse(NumberRanges.NONE);
+    }
 
-/** Applies all updates or none, with one sync. */
-void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
-Map<StreamKey, List<StoreUpdate>> byStream = updates.stream().filter(update -> update.last() > 0).collect(Collectors.groupingBy(StoreUpdate::stream, LinkedHashMap::new, Collectors.toList()));
-sql.transaction(() -> {
-for (Map.Entry<StreamKey, List<StoreUpdate>> stream : byStream.entrySet()) {
-apply(findOrCreate(stream.getKey()), stream.getValue(), nowMillis);
-}
-while (counter("bytes") > settings.maxBytes()) {
-delete(sql.query(CHUNKS + "ORDER BY stored LIMIT 1", ChunkRow::read).get(0));
-}
-});
-}
+    /** Applies all updates or none, with one sync. */
+    void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
+        Map<StreamKey, List<StoreUpdate>> byStream = updates.stream()
+                .filter(update -> update.last() > 0)
+                .collect(Collectors.groupingBy(StoreUpdate::stream, LinkedHashMap::new, Collectors.toList()));
+        sql.transaction(() -> {
+            for (Map.Entry<StreamKey, List<StoreUpdate>> stream : byStream.entrySet()) {
+                apply(findOrCreate(stream.getKey()), stream.getValue(), nowMillis);
+            }
+            while (counter("bytes") > settings.maxBytes()) {
+                delete(sql.query(CHUNKS + "ORDER BY stored LIMIT 1", ChunkRow::read)
+                        .get(0));
+            }
+        });
+    }
 
-private StreamRow findOrCreate(StreamKey key) throws SQLException {
-sql.update("INSERT OR IGNORE INTO streams (topic, node, life, number, micros) VALUES (?, ?, ?, ?, ?)", key.topic(), key.publisher().node(), key.publisher().life(), key.publisher().number(), StreamSummary.UNKNOWN_TIME);
-return find(key).orElseThrow();
-}
+    private StreamRow findOrCreate(StreamKey key) throws SQLException {
+        sql.update(
+                "INSERT OR IGNORE INTO streams (topic, node, life, number, micros) VALUES (?, ?, ?, ?, ?)",
+                key.topic(),
+                key.publisher().node(),
+                key.publisher().life(),
+                key.publisher().number(),
+                StreamSummary.UNKNOWN_TIME);
+        return find(key).orElseThrow();
+    }
 
-private void apply(StreamRow row, List<StoreUpdate> updates, long nowMillis) throws SQLException {
-StreamSummary before = row.summary();
-NumberRanges synced = before.synced();
-long last = before.last();
-long micros = before.micros();
-boolean closed = before.closed();
-long messages = 0;
-long bytes = 0;
-for (StoreUpdate update : updates) {
-for (Chunk chunk : update.chunks()) {
-for (NumberRanges.Range range : synced.missing(chunk.first(), chunk.last())) {
-Chunk part = chunk.slice(range.from(), range.to());
-sql.update("INSERT INTO chunks VALUES (NULL, ?, ?, ?, ?, ?, ?)", row.id(), part.first(), part.last(), part.micros(), part.storedMillis() == 0 ? nowMillis : Math.min(nowMillis, part.storedMillis()), part.bytes());
-synced = synced.plus(part.first(), part.last());
-messages += part.last() - part.first() + 1;
-bytes += part.bytes().length + ROW_BYTES;
-}
-}
-last = Math.max(last, update.last());
-micros = Math.max(micros, update.micros());
-closed |= update.closed();
-}
-if (messages == 0 && last == before.last() && closed == before.closed()) {
-return;
-}
-long revision = nextRevision(nowMillis);
-addBytes(bytes);
+    private void apply(StreamRow row, List<StoreUpdate> updates, long nowMillis) throws SQLException {
+        StreamSummary before = row.summary();
+        NumberRanges synced = before.synced();
+        long last = before.last();
+        long micros = before.micros();
+        boolean closed = before.closed();
+        long messages = 0;
+        long bytes = 0;
+        for (StoreUpdate update : updates) {
+            for (Chunk chunk : update.chunks()) {
+                for (NumberRanges.Range range : synced.missing(chunk.first(), chunk.last())) {
+                    Chunk part = chunk.slice(range.from(), range.to());
+                    sql.update(
+                            "INSERT INTO chunks VALUES (NULL, ?, ?, ?, ?, ?, ?)",
+                            row.id(),
+                            part.first(),
+                            part.last(),
+                            part.micros(),
+                            part.storedMillis() == 0 ? nowMillis : Math.min(nowMillis, part.storedMillis()),
+                            part.bytes());
+                    synced = synced.plus(part.first(), part.last());
+                    messages += part.last() - part.first() + 1;
+                    bytes += part.bytes().length + ROW_BYTES;
+                }
+            }
+            last = Math.max(last, update.last());
+            micros = Math.max(micros, update.micros());
+            closed |= update.closed();
+        }
+        if (messages == 0 && last == before.last() && closed == before.closed()) {
+            return;
+        }
+        long revision = nextRevision(nowMillis);
+        addBytes(bytes);
 
-sql.update("UPDATE streams SET revision = ?, synced = ?, last = ?, closed = ?, micros = ?, messages = messages + ?, bytes = bytes + ? WHERE id = ?", revision, synced.encode(), last, closed, micros,  messages, bytes, row.id());
-}
+        sql.update(
+                "UPDATE streams SET revision = ?, synced = ?, last = ?, closed = ?, micros = ?, messages = messages + ?, bytes = bytes + ? WHERE id = ?",
+                revision,
+                synced.encode(),
+                last,
+                closed,
+                micros,
+                messages,
+                bytes,
+                row.id());
+    }
 
-/** Following the clock, revisions do not repeat after the file is restored from a backup. */
-private long nextRevision(long nowMillis) throws SQLException {
-long revision = Math.max(counter("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
-raise("revision", revision);
-return revision;
-}
+    /** Following the clock, revisions do not repeat after the file is restored from a backup. */
+    private long nextRevision(long nowMillis) throws SQLException {
+        long revision = Math.max(counter("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
+        raise("revision", revision);
+        return revision;
+    }
 
-private long outages(long nowMillis) throws SQLException {
-long alive = counter("alive");
-return counter("outages") + (alive > 0 && nowMillis - alive > Math.max(2 * HEARTBEAT_MILLIS, settings.outageMax().toMillis()) ? 1 : 0);
-}
+    private long outages(long nowMillis) throws SQLException {
+        long alive = counter("alive");
+        return counter("outages")
+                + (alive > 0
+                                && nowMillis - alive
+                                        > Math.max(
+                                                2 * HEARTBEAT_MILLIS,
+                                                settings.outageMax().toMillis())
+                        ? 1
+                        : 0);
+    }
 
-/** Records that the store is running. A long time without a successful call counts as an outage. */
-void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
-if (interrupted || Math.abs(nowMillis - counter("alive")) >= HEARTBEAT_MILLIS) {
-sql.transaction(() -> {
-raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
-sql.update("REPLACE INTO counters VALUES ('alive', ?)", nowMillis);
-});
-}
-}
+    /** Records that the store is running. A long time without a successful call counts as an outage. */
+    void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
+        if (interrupted || Math.abs(nowMillis - counter("alive")) >= HEARTBEAT_MILLIS) {
+            sql.transaction(() -> {
+                raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
+                sql.update("REPLACE INTO counters VALUES ('alive', ?)", nowMillis);
+            });
+        }
+    }
 
-/** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
-void recordUnknownLoss(long nowMillis) throws SQLException {
-sql.transaction(() -> {
-raise("forgotten-revision", nextRevision(nowMillis));
-raise("forgotten-micros", TimeUnit.MILLISECONDS.toMicros(nowMillis));
-});
-}
+    /** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
+    void recordUnknownLoss(long nowMillis) throws SQLException {
+        sql.transaction(() -> {
+            raise("forgotten-revision", nextRevision(nowMillis));
+            raise("forgotten-micros", TimeUnit.MILLISECONDS.toMicros(nowMillis));
+        });
+    }
 
-private void delete(ChunkRow chunk) throws SQLException {
-sql.update("DELETE FROM chunks WHERE id = ?", chunk.id());
-sql.update("UPDATE streams SET messages = messages - ?, bytes = bytes - ?, expired = max(expired, ?), expired_micros = max(expired_micros, ?) WHERE id = ?", chunk.last() - chunk.first() + 1, chunk.bytes() + ROW_BYTES, chunk.last(), chunk.micros(), chunk.stream());
-addBytes(-chunk.bytes() - ROW_BYTES);
-}
+    private void delete(ChunkRow chunk) throws SQLException {
+        sql.update("DELETE FROM chunks WHERE id = ?", chunk.id());
+        sql.update(
+                "UPDATE streams SET messages = messages - ?, bytes = bytes - ?, expired = max(expired, ?), expired_micros = max(expired_micros, ?) WHERE id = ?",
+                chunk.last() - chunk.first() + 1,
+                chunk.bytes() + ROW_BYTES,
+                chunk.last(),
+                chunk.micros(),
+                chunk.stream());
+        addBytes(-chunk.bytes() - ROW_BYTES);
+    }
 
-/** Deletes some of what is too old, and returns free pages to the file system. Returns whether more may be due. */
-boolean expire(long nowMillis, int tombstonesMax) throws SQLException {
-List<ChunkRow> old = sql.query(CHUNKS + "WHERE stored <= ? ORDER BY stored LIMIT ?", ChunkRow::read, nowMillis - settings.maxAge().toMillis(), ROWS_MAX);
-sql.transaction(() -> {
-for (ChunkRow chunk : old) {
-delete(chunk);
-}
-long excess = sql.number("SELECT revision FROM streams WHERE messages = 0 ORDER BY revision DESC LIMIT 1 OFFSET ?", tombstonesMax);
-if (excess > 0) {
-raise("forgotten-revision", excess);
-raise("forgotten-micros", sql.number("SELECT max(micros) FROM streams WHERE messages = 0 AND revision <= ?", excess));
-sql.update("DELETE FROM streams WHERE messages = 0 AND revision <= ?", excess);
-}
-});
-if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX) {
-sql.script("PRAGMA incremental_vacuum(" + FREE_PAGES_MAX + "); PRAGMA wal_checkpoint");
-}
-return old.size() == ROWS_MAX;
-}
+    /** Deletes some of what is too old, and returns free pages to the file system. Returns whether more may be due. */
+    boolean expire(long nowMillis, int tombstonesMax) throws SQLException {
+        List<ChunkRow> old = sql.query(
+                CHUNKS + "WHERE stored <= ? ORDER BY stored LIMIT ?",
+                ChunkRow::read,
+                nowMillis - settings.maxAge().toMillis(),
+                ROWS_MAX);
+        sql.transaction(() -> {
+            for (ChunkRow chunk : old) {
+                delete(chunk);
+            }
+            long excess = sql.number(
+                    "SELECT revision FROM streams WHERE messages = 0 ORDER BY revision DESC LIMIT 1 OFFSET ?",
+                    tombstonesMax);
+            if (excess > 0) {
+                raise("forgotten-revision", excess);
+                raise(
+                        "forgotten-micros",
+                        sql.number("SELECT max(micros) FROM streams WHERE messages = 0 AND revision <= ?", excess));
+                sql.update("DELETE FROM streams WHERE messages = 0 AND revision <= ?", excess);
+            }
+        });
+        if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX) {
+            sql.script("PRAGMA incremental_vacuum(" + FREE_PAGES_MAX + "); PRAGMA wal_checkpoint");
+        }
+        return old.size() == ROWS_MAX;
+    }
 
-StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
-List<TopicFilter> patterns = request.keys().stream().flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key))).toList();
+    StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
+        List<TopicFilter> patterns = request.keys().stream()
+                .flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key)))
+                .toList();
 
-List<StreamRow> rows = sql.query("SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?", StreamRow::read, request.afterRevision(), ROWS_MAX);
-List<StreamSummary> listed = new ArrayList<>();
-Map<StreamKey, Long> arrivals = new HashMap<>();
-long revision = request.afterRevision();
-long bytes = 0;
-for (int i = 0; i < rows.size() && bytes < RESPONSE_BYTES; i++) {
-StreamRow row = rows.get(i);
-StreamSummary summary = row.summary();
-String topic = summary.stream().topic();
-revision = summary.revision();
-// The end of a stream may be newer than its time says, if the store has missed it.
-if ((request.keys().contains(topic) || patterns.stream().anyMatch(pattern -> pattern.matches(topic))) && (summary.micros() >= request.sinceMicros() || summary.last() > summary.synced().highest() || request.always().contains(summary.stream().publisher()))) {
-boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
-listed.add(inline ? summary.with(chunks(row.id(), 1, summary.last())) : summary);
-bytes += inline ? row.bytes() : 0;
-arrivals.put(summary.stream(), sql.number("SELECT id FROM chunks WHERE stream = ? ORDER BY last DESC LIMIT 1", row.id()));
-}
-}
-// Closing a publisher changes its revision, but should not move its messages behind later ones.
-listed.sort(Comparator.comparing(summary -> arrivals.getOrDefault(summary.stream(), 0L)));
-return new StoreMessage.Page(listed, revision, rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES, counter("forgotten-revision"), counter("forgotten-micros"), new StoreEpoch(run, outages(nowMillis)));
-}
+        List<StreamRow> rows = sql.query(
+                "SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?",
+                StreamRow::read,
+                request.afterRevision(),
+                ROWS_MAX);
+        List<StreamSummary> listed = new ArrayList<>();
+        Map<StreamKey, Long> arrivals = new HashMap<>();
+        long revision = request.afterRevision();
+        long bytes = 0;
+        for (int i = 0; i < rows.size() && bytes < RESPONSE_BYTES; i++) {
+            StreamRow row = rows.get(i);
+            StreamSummary summary = row.summary();
+            String topic = summary.stream().topic();
+            revision = summary.revision();
+            // The end of a stream may be newer than its time says, if the store has missed it.
+            if ((request.keys().contains(topic) || patterns.stream().anyMatch(pattern -> pattern.matches(topic)))
+                    && (summary.micros() >= request.sinceMicros()
+                            || summary.last() > summary.synced().highest()
+                            || request.always().contains(summary.stream().publisher()))) {
+                boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
+                listed.add(inline ? summary.with(chunks(row.id(), 1, summary.last())) : summary);
+                bytes += inline ? row.bytes() : 0;
+                arrivals.put(
+                        summary.stream(),
+                        sql.number("SELECT id FROM chunks WHERE stream = ? ORDER BY last DESC LIMIT 1", row.id()));
+            }
+        }
+        // Closing a publisher changes its revision, but should not move its messages behind later ones.
+        listed.sort(Comparator.comparing(summary -> arrivals.getOrDefault(summary.stream(), 0L)));
+        return new StoreMessage.Page(
+                listed,
+                revision,
+                rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES,
+                counter("forgotten-revision"),
+                counter("forgotten-micros"),
+                new StoreEpoch(run, outages(nowMillis)));
+    }
 
-StoreMessage.Content read(StoreMessage.Read request) throws SQLException {
-StreamRow row = find(request.stream()).orElse(null);
-if (row == null) {
-return new StoreMessage.Content(List.of(), 0, 0);
-}
-long tooEarly = 0;
-if (row.expiredMicros() < request.sinceMicros()) {
-long wanted = sql.number("SELECT last FROM chunks WHERE stream = ? AND micros >= ? ORDER BY last LIMIT 1", row.id(), request.sinceMicros());
-tooEarly = Math.max(row.expired(), sql.number("SELECT max(last) FROM chunks WHERE stream = ? AND last < ?", row.id(), wanted == 0 ? Long.MAX_VALUE : wanted));
-}
-return new StoreMessage.Content(chunks(row.id(), Math.max(request.from(), tooEarly + 1), request.to()), row.summary().last(), tooEarly);
-}
+    StoreMessage.Content read(StoreMessage.Read request) throws SQLException {
+        StreamRow row = find(request.stream()).orElse(null);
+        if (row == null) {
+            return new StoreMessage.Content(List.of(), 0, 0);
+        }
+        long tooEarly = 0;
+        if (row.expiredMicros() < request.sinceMicros()) {
+            long wanted = sql.number(
+                    "SELECT last FROM chunks WHERE stream = ? AND micros >= ? ORDER BY last LIMIT 1",
+                    row.id(),
+                    request.sinceMicros());
+            tooEarly = Math.max(
+                    row.expired(),
+                    sql.number(
+                            "SELECT max(last) FROM chunks WHERE stream = ? AND last < ?",
+                            row.id(),
+                            wanted == 0 ? Long.MAX_VALUE : wanted));
+        }
+        return new StoreMessage.Content(
+                chunks(row.id(), Math.max(request.from(), tooEarly + 1), request.to()),
+                row.summary().last(),
+                tooEarly);
+    }
 
-private List<Chunk> chunks(long stream, long from, long to) throws SQLException {
-List<Chunk> chunks = new ArrayList<>();
-long next = from;
-long bytes = 0;
-while (next <= to && bytes < RESPONSE_BYTES) {
-List<Chunk> found = sql.query("SELECT first, last, micros, stored, content FROM chunks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1", row -> new Chunk(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getBytes(5)), stream, next);
-if (found.isEmpty() || found.get(0).first() > (chunks.isEmpty() ? to : next)) {
-break;
-}
-Chunk chunk = found.get(0).slice(next, to);
-chunks.add(chunk);
-next = chunk.last() + 1;
-bytes += chunk.bytes().length + ROW_BYTES;
-}
-return chunks;
-}
+    private List<Chunk> chunks(long stream, long from, long to) throws SQLException {
+        List<Chunk> chunks = new ArrayList<>();
+        long next = from;
+        long bytes = 0;
+        while (next <= to && bytes < RESPONSE_BYTES) {
+            List<Chunk> found = sql.query(
+                    "SELECT first, last, micros, stored, content FROM chunks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1",
+                    row -> new Chunk(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getBytes(5)),
+                    stream,
+                    next);
+            if (found.isEmpty() || found.get(0).first() > (chunks.isEmpty() ? to : next)) {
+                break;
+            }
+            Chunk chunk = found.get(0).slice(next, to);
+            chunks.add(chunk);
+            next = chunk.last() + 1;
+            bytes += chunk.bytes().length + ROW_BYTES;
+        }
+        return chunks;
+    }
 
-/** Returns the revision of a peer up to which all has been copied. It starts again if the peer is erased or this node's patterns change. */
-long copiedFrom(KnownStore peer) throws SQLException {
-return sql.number("SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), scope(peer));
-}
+    /** Returns the revision of a peer up to which all has been copied. It starts again if the peer is erased or this node's patterns change. */
+    long copiedFrom(KnownStore peer) throws SQLException {
+        return sql.number("SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), scope(peer));
+    }
 
-void copied(KnownStore peer, long revision) throws SQLException {
-sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), scope(peer), revision);
-}
+    void copied(KnownStore peer, long revision) throws SQLException {
+        sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), scope(peer), revision);
+    }
 
-private String scope(KnownStore peer) {
-return peer.id() + " " + settings.patterns();
-}
+    private String scope(KnownStore peer) {
+        return peer.id() + " " + settings.patterns();
+    }
 
-/** Returns the largest topics. */
-List<DurableReport.StoredTopic> topics(String node, int limit) throws SQLException {
-return sql.query("SELECT topic, sum(messages), sum(bytes) FROM streams WHERE messages > 0 GROUP BY topic ORDER BY 3 DESC LIMIT ?", row -> new DurableReport.StoredTopic(row.getString(1), node, row.getLong(2), row.getLong(3)), limit);
-}
+    /** Returns the largest topics. */
+    List<DurableReport.StoredTopic> topics(String node, int limit) throws SQLException {
+        return sql.query(
+                "SELECT topic, sum(messages), sum(bytes) FROM streams WHERE messages > 0 GROUP BY topic ORDER BY 3 DESC LIMIT ?",
+                row -> new DurableReport.StoredTopic(row.getString(1), node, row.getLong(2), row.getLong(3)),
+                limit);
+    }
 
-@Override
-public void close() throws SQLException {
-sql.close();
-}
+    @Override
+    public void close() throws SQLException {
+        sql.close();
+    }
 }

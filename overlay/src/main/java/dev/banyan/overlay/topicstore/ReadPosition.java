@@ -1,207 +1,242 @@
 package dev.banyan.overlay.topicstore;
 
-import java.util.OptionalLong;
-import java.util.HashMap;
-import java.util.Set;
-import java.util.Collection;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import dev.banyan.overlay.PublisherId;
-import java.util.List;
-import java.util.LinkedHashMap;
+import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The position of a subscription: for each store, the revision up to which it has been listed, and a {@link Bookmark} for each stream that is unfinished.
  * Forgetting a processed stream can cause a duplicate, but never a loss. No clock, no IO.
  */
 final class ReadPosition {
-static final int VERSION = 1;
+    static final int VERSION = 1;
 
-/** Beyond this, processed streams are forgotten even if they may continue. */
-static final int BOOKMARKS_MAX = 200_000;
+    /** Beyond this, processed streams are forgotten even if they may continue. */
+    static final int BOOKMARKS_MAX = 200_000;
 
-private static final int CURSORS_MAX = 1024;
+    private static final int CURSORS_MAX = 1024;
 
-/**
- * The progress of listing one store.
- *
- * @param forgotten the {@link StoreMessage.Page#forgottenRevision} that has been accounted for
- * @param epoch the {@link StoreMessage.Page#epoch} at the last {@link ReadPosition#confirmEpochs}; null before that
- */
-record StoreCursor(long store, long revision,  long forgotten, @Nullable StoreEpoch epoch) {}
+    /**
+     * The progress of listing one store.
+     *
+     * @param forgotten the {@link StoreMessage.Page#forgottenRevision} that has been accounted for
+     * @param epoch the {@link StoreMessage.Page#epoch} at the last {@link ReadPosition#confirmEpochs}; null before that
+     */
+    record StoreCursor(
+            long store,
+            long revision,
+            long forgotten,
+            @Nullable StoreEpoch epoch) {}
 
-record SavedBookmark(StreamKey stream, long done, long known, boolean closed, boolean early) {}
+    record SavedBookmark(StreamKey stream, long done, long known, boolean closed, boolean early) {}
 
-record SavedStart(PublisherId publisher, long done) {}
+    record SavedStart(PublisherId publisher, long done) {}
 
-/** The content of a durable subscriber's file. */
-record Saved(int version, String key, long sinceMicros, boolean owesNotice, List<SavedStart> starts, List<StoreCursor> cursors, List<SavedBookmark> bookmarks, List<FinishedPublishers.Block> finished) {}
+    /** The content of a durable subscriber's file. */
+    record Saved(
+            int version,
+            String key,
+            long sinceMicros,
+            boolean owesNotice,
+            List<SavedStart> starts,
+            List<StoreCursor> cursors,
+            List<SavedBookmark> bookmarks,
+            List<FinishedPublishers.Block> finished) {}
 
-final String key;
-final long sinceMicros;
+    final String key;
+    final long sinceMicros;
 
-/** Whether the application has yet to process a notice of interruption. */
-boolean owesNotice;
+    /** Whether the application has yet to process a notice of interruption. */
+    boolean owesNotice;
 
-/** Whether it has changed since it was saved. */
-boolean dirty;
+    /** Whether it has changed since it was saved. */
+    boolean dirty;
 
-private final Map<PublisherId, Long> starts;
-private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
-/** The latest epochs of the stores that have a cursor. */
-private final Map<Long, StoreEpoch> epochs = new HashMap<>();
+    private final Map<PublisherId, Long> starts;
+    private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
+    /** The latest epochs of the stores that have a cursor. */
+    private final Map<Long, StoreEpoch> epochs = new HashMap<>();
 
-private final Map<PublisherId, Bookmark> bookmarks = new LinkedHashMap<>();
-private final FinishedPublishers finished = new FinishedPublishers();
+    private final Map<PublisherId, Bookmark> bookmarks = new LinkedHashMap<>();
+    private final FinishedPublishers finished = new FinishedPublishers();
 
-ReadPosition(String key, long sinceMicros, Map<PublisherId, Long> starts) {
-this.key = key;
-this.sinceMicros = sinceMicros;
-this.starts = starts;
-}
+    ReadPosition(String key, long sinceMicros, Map<PublisherId, Long> starts) {
+        this.key = key;
+        this.sinceMicros = sinceMicros;
+        this.starts = starts;
+    }
 
-static ReadPosition restore(Saved saved) {
-ReadPosition position = new ReadPosition(saved.key(), saved.sinceMicros(), saved.starts().stream().collect(Collectors.toMap(SavedStart::publisher, SavedStart::done)));
-position.owesNotice = saved.owesNotice();
-saved.cursors().forEach(cursor -> position.cursors.put(cursor.store(), cursor));
-for (SavedBookmark from : saved.bookmarks()) {
-Bookmark bookmark = position.bookmark(from.stream(), 0);
-bookmark.done = from.done();
-bookmark.known = from.known();
-bookmark.closed = from.closed();
-bookmark.early = from.early();
-}
-saved.finished().forEach(position.finished::addAll);
-position.dirty = false;
-return position;
-}
+    static ReadPosition restore(Saved saved) {
+        ReadPosition position = new ReadPosition(
+                saved.key(),
+                saved.sinceMicros(),
+                saved.starts().stream().collect(Collectors.toMap(SavedStart::publisher, SavedStart::done)));
+        position.owesNotice = saved.owesNotice();
+        saved.cursors().forEach(cursor -> position.cursors.put(cursor.store(), cursor));
+        for (SavedBookmark from : saved.bookmarks()) {
+            Bookmark bookmark = position.bookmark(from.stream(), 0);
+            bookmark.done = from.done();
+            bookmark.known = from.known();
+            bookmark.closed = from.closed();
+            bookmark.early = from.early();
+        }
+        saved.finished().forEach(position.finished::addAll);
+        position.dirty = false;
+        return position;
+    }
 
-Saved save() {
-return new Saved(VERSION, key, sinceMicros, owesNotice, starts.entrySet().stream().map(start -> new SavedStart(start.getKey(), start.getValue())).toList(), List.copyOf(cursors.values()), bookmarks.values().stream().map(mark -> new SavedBookmark(mark.stream, mark.done, mark.known, mark.closed, mark.early)).toList(), finished.blocks());
-}
+    Saved save() {
+        return new Saved(
+                VERSION,
+                key,
+                sinceMicros,
+                owesNotice,
+                starts.entrySet().stream()
+                        .map(start -> new SavedStart(start.getKey(), start.getValue()))
+                        .toList(),
+                List.copyOf(cursors.values()),
+                bookmarks.values().stream()
+                        .map(mark -> new SavedBookmark(mark.stream, mark.done, mark.known, mark.closed, mark.early))
+                        .toList(),
+                finished.blocks());
+    }
 
-Collection<Bookmark> bookmarks() {
-return bookmarks.values();
-}
+    Collection<Bookmark> bookmarks() {
+        return bookmarks.values();
+    }
 
-@Nullable Bookmark find(PublisherId publisher) {
-return bookmarks.get(publisher);
-}
+    @Nullable
+    Bookmark find(PublisherId publisher) {
+        return bookmarks.get(publisher);
+    }
 
-/** Returns the bookmark of a stream, and makes it the most recent one. A new one starts after {@code unwanted}. */
-Bookmark bookmark(StreamKey stream, long unwanted) {
-Bookmark bookmark = bookmarks.remove(stream.publisher());
-if (bookmark == null) {
-bookmark = new Bookmark(stream);
-bookmark.done = starts.getOrDefault(stream.publisher(), unwanted);
-bookmark.early = sinceMicros != StoreMessage.ANY_TIME && !starts.containsKey(stream.publisher());
-}
-bookmarks.put(stream.publisher(), bookmark);
+    /** Returns the bookmark of a stream, and makes it the most recent one. A new one starts after {@code unwanted}. */
+    Bookmark bookmark(StreamKey stream, long unwanted) {
+        Bookmark bookmark = bookmarks.remove(stream.publisher());
+        if (bookmark == null) {
+            bookmark = new Bookmark(stream);
+            bookmark.done = starts.getOrDefault(stream.publisher(), unwanted);
+            bookmark.early = sinceMicros != StoreMessage.ANY_TIME && !starts.containsKey(stream.publisher());
+        }
+        bookmarks.put(stream.publisher(), bookmark);
 
-dirty = true;
-return bookmark;
-}
+        dirty = true;
+        return bookmark;
+    }
 
-boolean isFinished(PublisherId publisher) {
-return !bookmarks.containsKey(publisher) && finished.contains(publisher);
-}
+    boolean isFinished(PublisherId publisher) {
+        return !bookmarks.containsKey(publisher) && finished.contains(publisher);
+    }
 
-/** Records what a store has listed. Returns null if the stream is finished. */
-@Nullable Bookmark listed(StreamSummary summary, long unwanted) {
-if (isFinished(summary.stream().publisher())) {
-return null;
-}
-Bookmark bookmark = bookmark(summary.stream(), unwanted);
-bookmark.known = Math.max(bookmark.known, summary.last());
-bookmark.closed |= summary.closed();
-return bookmark;
-}
+    /** Records what a store has listed. Returns null if the stream is finished. */
+    @Nullable
+    Bookmark listed(StreamSummary summary, long unwanted) {
+        if (isFinished(summary.stream().publisher())) {
+            return null;
+        }
+        Bookmark bookmark = bookmark(summary.stream(), unwanted);
+        bookmark.known = Math.max(bookmark.known, summary.last());
+        bookmark.closed |= summary.closed();
+        return bookmark;
+    }
 
-private StoreCursor cursor(long store) {
-return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, null));
-}
+    private StoreCursor cursor(long store) {
+        return cursors.getOrDefault(store, new StoreCursor(store, 0, 0, null));
+    }
 
-StoreMessage.ListStreams nextPage(long store, boolean withContent) {
-return new StoreMessage.ListStreams(List.of(key), cursor(store).revision(), sinceMicros, starts.keySet(), withContent);
-}
+    StoreMessage.ListStreams nextPage(long store, boolean withContent) {
+        return new StoreMessage.ListStreams(
+                List.of(key), cursor(store).revision(), sinceMicros, starts.keySet(), withContent);
+    }
 
-/** Moves past a page, and returns whether the store has forgotten streams that this subscription may have wanted. */
-boolean advance(long store, StoreMessage.Page page) {
-StoreCursor before = cursor(store);
-StoreCursor after = new StoreCursor(store, page.revision(),  page.forgottenRevision(), before.epoch());
-epochs.put(store, page.epoch());
-dirty |= !after.equals(before);
-cursors.remove(store);
-cursors.put(store, after);
-if (cursors.size() > CURSORS_MAX) {
-cursors.remove(cursors.keySet().iterator().next());
-epochs.keySet().retainAll(cursors.keySet());
-}
-return page.forgottenRevision() > Math.max(before.revision(), before.forgotten()) && page.forgottenMicros() >= sinceMicros;
-}
+    /** Moves past a page, and returns whether the store has forgotten streams that this subscription may have wanted. */
+    boolean advance(long store, StoreMessage.Page page) {
+        StoreCursor before = cursor(store);
+        StoreCursor after = new StoreCursor(store, page.revision(), page.forgottenRevision(), before.epoch());
+        epochs.put(store, page.epoch());
+        dirty |= !after.equals(before);
+        cursors.remove(store);
+        cursors.put(store, after);
+        if (cursors.size() > CURSORS_MAX) {
+            cursors.remove(cursors.keySet().iterator().next());
+            epochs.keySet().retainAll(cursors.keySet());
+        }
+        return page.forgottenRevision() > Math.max(before.revision(), before.forgotten())
+                && page.forgottenMicros() >= sinceMicros;
+    }
 
-/** Whether a store has recorded without an interruption from the last {@link #confirmEpochs} until it was last listed. */
-boolean isContinuous(long store) {
-StoreEpoch confirmed = cursor(store).epoch();
-return confirmed != null && confirmed.equals(epochs.get(store));
-}
+    /** Whether a store has recorded without an interruption from the last {@link #confirmEpochs} until it was last listed. */
+    boolean isContinuous(long store) {
+        StoreEpoch confirmed = cursor(store).epoch();
+        return confirmed != null && confirmed.equals(epochs.get(store));
+    }
 
-/** The number of a store's outages in the same period; empty if it was not listed at both ends. */
-OptionalLong outagesOf(long store) {
-StoreEpoch confirmed = cursor(store).epoch();
-StoreEpoch latest = epochs.get(store);
-return confirmed == null || latest == null ? OptionalLong.empty() : OptionalLong.of(Math.abs(latest.outages() - confirmed.outages()));
-}
+    /** The number of a store's outages in the same period; empty if it was not listed at both ends. */
+    OptionalLong outagesOf(long store) {
+        StoreEpoch confirmed = cursor(store).epoch();
+        StoreEpoch latest = epochs.get(store);
+        return confirmed == null || latest == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(Math.abs(latest.outages() - confirmed.outages()));
+    }
 
-/** Records that earlier interruptions of the stores no longer matter, because all that may be missing has been listed or reported. */
-void confirmEpochs() {
-epochs.forEach((store, epoch) -> {
-StoreCursor before = cursor(store);
-dirty |= !epoch.equals(before.epoch());
-cursors.put(store, new StoreCursor(store, before.revision(), before.forgotten(), epoch));
-});
-}
+    /** Records that earlier interruptions of the stores no longer matter, because all that may be missing has been listed or reported. */
+    void confirmEpochs() {
+        epochs.forEach((store, epoch) -> {
+            StoreCursor before = cursor(store);
+            dirty |= !epoch.equals(before.epoch());
+            cursors.put(store, new StoreCursor(store, before.revision(), before.forgotten(), epoch));
+        });
+    }
 
-/** Drops the cursors of stores that were erased, retired or forgotten, and returns whether there were any. */
-boolean forgetStoresExcept(List<KnownStore> stores) {
-boolean changed = cursors.keySet().retainAll(stores.stream().map(KnownStore::id).collect(Collectors.toSet()));
-epochs.keySet().retainAll(cursors.keySet());
-dirty |= changed;
-return changed;
-}
+    /** Drops the cursors of stores that were erased, retired or forgotten, and returns whether there were any. */
+    boolean forgetStoresExcept(List<KnownStore> stores) {
+        boolean changed =
+                cursors.keySet().retainAll(stores.stream().map(KnownStore::id).collect(Collectors.toSet()));
+        epochs.keySet().retainAll(cursors.keySet());
+        dirty |= changed;
+        return changed;
+    }
 
-/** Replaces the bookmarks of finished streams by a bit each. */
-void compact(Predicate<Bookmark> inUse) {
-forget(0, bookmark -> bookmark.closed && !inUse.test(bookmark));
-}
+    /** Replaces the bookmarks of finished streams by a bit each. */
+    void compact(Predicate<Bookmark> inUse) {
+        forget(0, bookmark -> bookmark.closed && !inUse.test(bookmark));
+    }
 
-/** Returns false if too many streams are unfinished. */
-boolean makeRoom(Predicate<Bookmark> inUse) {
-if (bookmarks.size() > BOOKMARKS_MAX) {
-compact(inUse);
-forget(BOOKMARKS_MAX * 9 / 10, inUse.negate());
-}
-return bookmarks.size() <= BOOKMARKS_MAX;
-}
+    /** Returns false if too many streams are unfinished. */
+    boolean makeRoom(Predicate<Bookmark> inUse) {
+        if (bookmarks.size() > BOOKMARKS_MAX) {
+            compact(inUse);
+            forget(BOOKMARKS_MAX * 9 / 10, inUse.negate());
+        }
+        return bookmarks.size() <= BOOKMARKS_MAX;
+    }
 
-private void forget(int keep, Predicate<Bookmark> dispensable) {
-for (Iterator<Bookmark> oldest = bookmarks.values().iterator(); bookmarks.size() > keep && oldest.hasNext(); ) {
-Bookmark bookmark = oldest.next();
-if (bookmark.done >= bookmark.known && dispensable.test(bookmark)) {
-oldest.remove();
-if (bookmark.closed) {
-finished.add(bookmark.stream.publisher());
-}
-dirty = true;
-}
-}
-}
+    private void forget(int keep, Predicate<Bookmark> dispensable) {
+        for (Iterator<Bookmark> oldest = bookmarks.values().iterator(); bookmarks.size() > keep && oldest.hasNext(); ) {
+            Bookmark bookmark = oldest.next();
+            if (bookmark.done >= bookmark.known && dispensable.test(bookmark)) {
+                oldest.remove();
+                if (bookmark.closed) {
+                    finished.add(bookmark.stream.publisher());
+                }
+                dirty = true;
+            }
+        }
+    }
 
-/** The number of known messages that are not processed. */
-long lag() {
-return bookmarks.values().stream().mapToLong(bookmark -> Math.max(0, bookmark.known - bookmark.done)).sum();
-}
+    /** The number of known messages that are not processed. */
+    long lag() {
+        return bookmarks.values().stream()
+                .mapToLong(bookmark -> Math.max(0, bookmark.known - bookmark.done))
+                .sum();
+    }
 }

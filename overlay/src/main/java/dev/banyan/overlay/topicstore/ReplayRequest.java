@@ -1,12 +1,12 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.ListenOptions;
-import java.time.Duration;
 import dev.banyan.overlay.live.SubscriberListener;
+import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.TimeUnit;
-import dev.banyan.overlay.live.core.SlowPolicy;
 
 /**
  * A subscription that may start in the past.
@@ -15,14 +15,23 @@ import dev.banyan.overlay.live.core.SlowPolicy;
  * @param bufferBytes how much of the live messages it keeps while it is behind
  * @param listener is called one call after the other, but not on the event loop
  */
-public record ReplayRequest(String key, ListenOptions options, StartAt start, SlowPolicy policy, int bufferBytes, SubscriberListener listener) {
-/** Returns whether the subscription cannot work from memory alone. */
-public boolean needsStore() {
-return options.durableName().isPresent() || options.startsWithLast();
-}
+public record ReplayRequest(
+        String key,
+        ListenOptions options,
+        StartAt start,
+        SlowPolicy policy,
+        int bufferBytes,
+        SubscriberListener listener) {
+    /** Returns whether the subscription cannot work from memory alone. */
+    public boolean needsStore() {
+        return options.durableName().isPresent() || options.startsWithLast();
+    }
 
-ReadPosition newPosition() {
-long sinceMicros = options.startTime().map(time -> TimeUnit.MICROSECONDS.convert(Duration.between(Instant.EPOCH, time).plusNanos(999))).orElse(StoreMessage.ANY_TIME);
-return new ReadPosition(key, sinceMicros, options.processed());
-}
+    ReadPosition newPosition() {
+        long sinceMicros = options.startTime()
+                .map(time -> TimeUnit.MICROSECONDS.convert(
+                        Duration.between(Instant.EPOCH, time).plusNanos(999)))
+                .orElse(StoreMessage.ANY_TIME);
+        return new ReadPosition(key, sinceMicros, options.processed());
+    }
 }

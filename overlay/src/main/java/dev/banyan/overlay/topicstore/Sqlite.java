@@ -1,110 +1,110 @@
 package dev.banyan.overlay.topicstore;
 
-import java.util.Map;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.List;
-import java.util.ArrayList;
-import java.sql.SQLException;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
-import java.sql.Connection;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Properties;
-
 import org.sqlite.JDBC;
 
 /** A connection to an SQLite file whose commits are synced. The only class that refers to the library. Blocks; one thread at a time. */
 final class Sqlite implements AutoCloseable {
-@FunctionalInterface
-interface RowReader<T> {
-T read(ResultSet row) throws SQLException;
-}
+    @FunctionalInterface
+    interface RowReader<T> {
+        T read(ResultSet row) throws SQLException;
+    }
 
-@FunctionalInterface
-interface Work {
-void run() throws SQLException;
-}
+    @FunctionalInterface
+    interface Work {
+        void run() throws SQLException;
+    }
 
-private final Connection connection;
-private final Map<String, PreparedStatement> prepared = new HashMap<>();
+    private final Connection connection;
+    private final Map<String, PreparedStatement> prepared = new HashMap<>();
 
-Sqlite(Path file) throws SQLException {
-Properties options = new Properties();
-options.setProperty("jdbc.get_generated_keys", "false");
-options.setProperty("busy_timeout", "10000");
-connection = JDBC.createConnection("jdbc:sqlite:" + file.toUri(), options);
-try {
-// Exclusive locking needs no shared-memory file, which a full disk would refuse.
-script("PRAGMA locking_mode = EXCLUSIVE");
-if (number("PRAGMA page_count") == 0) {
-script("PRAGMA page_size = 16384; PRAGMA auto_vacuum = INCREMENTAL");
-}
-script("PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 33554432; PRAGMA cache_size = -8192; PRAGMA temp_store = MEMORY");
-} catch (SQLException e) {
-connection.close();
-throw e;
-}
-}
+    Sqlite(Path file) throws SQLException {
+        Properties options = new Properties();
+        options.setProperty("jdbc.get_generated_keys", "false");
+        options.setProperty("busy_timeout", "10000");
+        connection = JDBC.createConnection("jdbc:sqlite:" + file.toUri(), options);
+        try {
+            // Exclusive locking needs no shared-memory file, which a full disk would refuse.
+            script("PRAGMA locking_mode = EXCLUSIVE");
+            if (number("PRAGMA page_count") == 0) {
+                script("PRAGMA page_size = 16384; PRAGMA auto_vacuum = INCREMENTAL");
+            }
+            script(
+                    "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 33554432; PRAGMA cache_size = -8192; PRAGMA temp_store = MEMORY");
+        } catch (SQLException e) {
+            connection.close();
+            throw e;
+        }
+    }
 
-void script(String statements) throws SQLException {
-try (Statement statement = connection.createStatement()) {
-statement.executeUpdate(statements);
-}
-}
+    void script(String statements) throws SQLException {
+        try (Statement statement = connection.createStatement()) {
+            statement.executeUpdate(statements);
+        }
+    }
 
-void transaction(Work work) throws SQLException {
-try {
-script("BEGIN");
-work.run();
-script("COMMIT");
-} catch (SQLException | RuntimeException e) {
-try {
-script("ROLLBACK");
-} catch (SQLException alreadyRolledBack) {
-e.addSuppressed(alreadyRolledBack);
-}
-throw e;
-}
-}
+    void transaction(Work work) throws SQLException {
+        try {
+            script("BEGIN");
+            work.run();
+            script("COMMIT");
+        } catch (SQLException | RuntimeException e) {
+            try {
+                script("ROLLBACK");
+            } catch (SQLException alreadyRolledBack) {
+                e.addSuppressed(alreadyRolledBack);
+            }
+            throw e;
+        }
+    }
 
-void update(String sql, Object... arguments) throws SQLException {
-PreparedStatement statement = take(sql, arguments);
-statement.executeUpdate();
-statement.clearParameters();
-prepared.put(sql, statement);
-}
+    void update(String sql, Object... arguments) throws SQLException {
+        PreparedStatement statement = take(sql, arguments);
+        statement.executeUpdate();
+        statement.clearParameters();
+        prepared.put(sql, statement);
+    }
 
-<T> List<T> query(String sql, RowReader<T> reader, Object... arguments) throws SQLException {
-PreparedStatement statement = take(sql, arguments);
-List<T> result = new ArrayList<>();
-try (ResultSet rows = statement.executeQuery()) {
-while (rows.next()) {
-result.add(reader.read(rows));
-}
-}
-prepared.put(sql, statement);
-return result;
-}
+    <T> List<T> query(String sql, RowReader<T> reader, Object... arguments) throws SQLException {
+        PreparedStatement statement = take(sql, arguments);
+        List<T> result = new ArrayList<>();
+        try (ResultSet rows = statement.executeQuery()) {
+            while (rows.next()) {
+                result.add(reader.read(rows));
+            }
+        }
+        prepared.put(sql, statement);
+        return result;
+    }
 
-/** Returns the first value of the result; 0 if there is none. */
-long number(String sql, Object... arguments) throws SQLException {
-List<Long> values = query(sql, row -> row.getLong(1), arguments);
-return values.isEmpty() ? 0 : values.get(0);
-}
+    /** Returns the first value of the result; 0 if there is none. */
+    long number(String sql, Object... arguments) throws SQLException {
+        List<Long> values = query(sql, row -> row.getLong(1), arguments);
+        return values.isEmpty() ? 0 : values.get(0);
+    }
 
-/** The driver finalizes a statement that fails, so only one that succeeds returns to the cache. */
-private PreparedStatement take(String sql, Object... arguments) throws SQLException {
-PreparedStatement cached = prepared.remove(sql);
-PreparedStatement statement = cached == null ? connection.prepareStatement(sql) : cached;
-for (int i = 0; i < arguments.length; i++) {
-statement.setObject(i + 1, arguments[i]);
-}
-return statement;
-}
+    /** The driver finalizes a statement that fails, so only one that succeeds returns to the cache. */
+    private PreparedStatement take(String sql, Object... arguments) throws SQLException {
+        PreparedStatement cached = prepared.remove(sql);
+        PreparedStatement statement = cached == null ? connection.prepareStatement(sql) : cached;
+        for (int i = 0; i < arguments.length; i++) {
+            statement.setObject(i + 1, arguments[i]);
+        }
+        return statement;
+    }
 
-@Override
-public void close() throws SQLException {
-connection.close();
-}
+    @Override
+    public void close() throws SQLException {
+        connection.close();
+    }
 }

@@ -1,117 +1,140 @@
 package dev.banyan.overlay.topicstore;
 
-import java.time.Duration;
-import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.TopicCodec;
-import org.slf4j.Logger;
-import java.util.Map;
 import dev.banyan.overlay.durable.AtomicFile;
-import org.slf4j.LoggerFactory;
-import java.util.concurrent.Executor;
-import java.nio.ByteBuffer;
-import java.util.TreeMap;
-import java.util.List;
-import java.nio.file.Files;
+import dev.banyan.overlay.live.core.TopicFilter;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The storing nodes of a group. One that is offline is remembered, also across restarts, until all its messages have expired. Any thread. */
 final class StoreCatalog {
-private static final Logger LOG = LoggerFactory.getLogger(StoreCatalog.class);
-private static final String FILE = "stores.json";
-private static final int VERSION = 1;
-private static final int OFFLINE_MAX = 256;
-private static final Duration REMEMBERED_MAX = Duration.ofDays(90);
-private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
+    private static final Logger LOG = LoggerFactory.getLogger(StoreCatalog.class);
+    private static final String FILE = "stores.json";
+    private static final int VERSION = 1;
+    private static final int OFFLINE_MAX = 256;
+    private static final Duration REMEMBERED_MAX = Duration.ofDays(90);
+    private static final TopicCodec<Saved> CODEC = TopicCodec.json(Saved.class);
 
-record Saved(int version, List<KnownStore> stores) {}
+    record Saved(int version, List<KnownStore> stores) {}
 
-private final StoreHost host;
-private final Executor disk;
-private final long startedMillis;
+    private final StoreHost host;
+    private final Executor disk;
+    private final long startedMillis;
 
-/** This node's store comes first, because it is the cheapest to read. */
-private volatile List<KnownStore> stores = List.of();
+    /** This node's store comes first, because it is the cheapest to read. */
+    private volatile List<KnownStore> stores = List.of();
 
-StoreCatalog(StoreHost host, Executor disk) {
-this.host = host;
-this.disk = disk;
-this.startedMillis = host.millis();
-host.directory().map(directory -> directory.resolve(FILE)).filter(Files::exists).ifPresent(file -> {
-try {
-learn(Files.readAllBytes(file));
-} catch (IOException e) {
-LOG.warn("ignoring {}: {}", file, e.toString());
-}
-});
-}
+    StoreCatalog(StoreHost host, Executor disk) {
+        this.host = host;
+        this.disk = disk;
+        this.startedMillis = host.millis();
+        host.directory()
+                .map(directory -> directory.resolve(FILE))
+                .filter(Files::exists)
+                .ifPresent(file -> {
+                    try {
+                        learn(Files.readAllBytes(file));
+                    } catch (IOException e) {
+                        LOG.warn("ignoring {}: {}", file, e.toString());
+                    }
+                });
+    }
 
-List<KnownStore> all() {
-return stores.stream().filter(store -> store.online() || host.millis() - store.offlineSinceMillis() < Math.min(store.maxAgeMillis(), REMEMBERED_MAX.toMillis())).toList();
-}
+    List<KnownStore> all() {
+        return stores.stream()
+                .filter(store -> store.online()
+                        || host.millis() - store.offlineSinceMillis()
+                                < Math.min(store.maxAgeMillis(), REMEMBERED_MAX.toMillis()))
+                .toList();
+    }
 
-/** Returns the stores for a topic, or for the key of a pattern. */
-List<KnownStore> of(String key) {
-return all().stream().filter(store -> store.storesAnyOf(key)).toList();
-}
+    /** Returns the stores for a topic, or for the key of a pattern. */
+    List<KnownStore> of(String key) {
+        return all().stream().filter(store -> store.storesAnyOf(key)).toList();
+    }
 
-/** Whether subscriptions still wait for what this store may have. The time for which this node was down does not count. */
-boolean isAwaited(KnownStore store) {
-return store.online() || host.millis() - Math.max(startedMillis, store.offlineSinceMillis()) < host.settings().storeWait().toMillis();
-}
+    /** Whether subscriptions still wait for what this store may have. The time for which this node was down does not count. */
+    boolean isAwaited(KnownStore store) {
+        return store.online()
+                || host.millis() - Math.max(startedMillis, store.offlineSinceMillis())
+                        < host.settings().storeWait().toMillis();
+    }
 
-boolean isOnline(String address) {
-return stores.stream().anyMatch(store -> store.online() && store.address().equals(address));
-}
+    boolean isOnline(String address) {
+        return stores.stream()
+                .anyMatch(store -> store.online() && store.address().equals(address));
+    }
 
-/** Sets the stores that are online. */
-synchronized void online(List<KnownStore> online) {
-replace(online.stream().filter(store -> store.isValid() && store.online() && TopicFilter.isInternal(store.address())).toList(), all());
-}
+    /** Sets the stores that are online. */
+    synchronized void online(List<KnownStore> online) {
+        replace(
+                online.stream()
+                        .filter(store -> store.isValid() && store.online() && TopicFilter.isInternal(store.address()))
+                        .toList(),
+                all());
+    }
 
-/** Adds the unknown stores of an {@link #export}, as offline. */
-synchronized void learn(byte[] exported) throws IOException {
-if (exported.length > 0) {
-Saved saved = CODEC.decode(ByteBuffer.wrap(exported));
-Encoding.checkVersion(saved.version(), VERSION);
-replace(stores.stream().filter(KnownStore::online).toList(), Stream.concat(all().stream(), Stream.ofNullable(saved.stores()).flatMap(List::stream).filter(store -> store != null && store.isValid())).toList());
-}
-}
+    /** Adds the unknown stores of an {@link #export}, as offline. */
+    synchronized void learn(byte[] exported) throws IOException {
+        if (exported.length > 0) {
+            Saved saved = CODEC.decode(ByteBuffer.wrap(exported));
+            Encoding.checkVersion(saved.version(), VERSION);
+            replace(
+                    stores.stream().filter(KnownStore::online).toList(),
+                    Stream.concat(
+                                    all().stream(),
+                                    Stream.ofNullable(saved.stores())
+                                            .flatMap(List::stream)
+                                            .filter(store -> store != null && store.isValid()))
+                            .toList());
+        }
+    }
 
-/** Encodes as many stores as fit. Without stores, it does not initialize Jackson. */
-byte[] export(int bytesMax) {
-for (List<KnownStore> some = all(); !some.isEmpty(); some = some.subList(0, some.size() / 2)) {
-byte[] bytes = Encoding.encode(CODEC, new Saved(VERSION, some));
-if (bytes.length <= bytesMax) {
-return bytes;
-}
-}
-return new byte[0];
-}
+    /** Encodes as many stores as fit. Without stores, it does not initialize Jackson. */
+    byte[] export(int bytesMax) {
+        for (List<KnownStore> some = all(); !some.isEmpty(); some = some.subList(0, some.size() / 2)) {
+            byte[] bytes = Encoding.encode(CODEC, new Saved(VERSION, some));
+            if (bytes.length <= bytesMax) {
+                return bytes;
+            }
+        }
+        return new byte[0];
+    }
 
-private void replace(List<KnownStore> online, List<KnownStore> others) {
-Map<String, KnownStore> byNode = new TreeMap<>();
-online.forEach(store -> byNode.put(store.node(), store));
-for (KnownStore store : others) {
-if (byNode.size() < online.size() + OFFLINE_MAX) {
-byNode.putIfAbsent(store.node(), store.offline(host.millis()));
-}
-}
-List<KnownStore> next = byNode.values().stream().sorted(Comparator.comparing(store -> !store.node().equals(host.node()))).toList();
-if (!next.equals(stores)) {
-stores = next;
-if (host.directory().isPresent()) {
-disk.execute(this::save);
-}
-}
-}
+    private void replace(List<KnownStore> online, List<KnownStore> others) {
+        Map<String, KnownStore> byNode = new TreeMap<>();
+        online.forEach(store -> byNode.put(store.node(), store));
+        for (KnownStore store : others) {
+            if (byNode.size() < online.size() + OFFLINE_MAX) {
+                byNode.putIfAbsent(store.node(), store.offline(host.millis()));
+            }
+        }
+        List<KnownStore> next = byNode.values().stream()
+                .sorted(Comparator.comparing(store -> !store.node().equals(host.node())))
+                .toList();
+        if (!next.equals(stores)) {
+            stores = next;
+            if (host.directory().isPresent()) {
+                disk.execute(this::save);
+            }
+        }
+    }
 
-private void save() {
-try {
-AtomicFile.at(host.createPath(FILE)).write(export(Integer.MAX_VALUE));
-} catch (IOException e) {
-LOG.warn("cannot save the list of storing nodes: {}", e.toString());
-}
-}
+    private void save() {
+        try {
+            AtomicFile.at(host.createPath(FILE)).write(export(Integer.MAX_VALUE));
+        } catch (IOException e) {
+            LOG.warn("cannot save the list of storing nodes: {}", e.toString());
+        }
+    }
 }

@@ -1,14 +1,14 @@
 package dev.banyan.overlay.topicstore;
 
-import java.nio.file.Path;
-import java.util.Objects;
-import java.io.IOException;
-import java.util.function.LongSupplier;
-import java.time.Duration;
-import java.util.concurrent.Executor;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.live.LiveStreams;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
 
 /**
  * What durable topics use of their node.
@@ -18,23 +18,35 @@ import java.util.Optional;
  * @param threads runs tasks that block
  * @param millisClock milliseconds since 1970
  */
-record StoreHost(String node, Optional<Path> directory, DurableSettings settings, LiveStreams streams, Executor loop, Executor threads, LongSupplier nanoClock, LongSupplier millisClock) {
-long nanos() {
-return nanoClock.getAsLong();
-}
+record StoreHost(
+        String node,
+        Optional<Path> directory,
+        DurableSettings settings,
+        LiveStreams streams,
+        Executor loop,
+        Executor threads,
+        LongSupplier nanoClock,
+        LongSupplier millisClock) {
+    long nanos() {
+        return nanoClock.getAsLong();
+    }
 
-long millis() {
-return millisClock.getAsLong();
-}
+    long millis() {
+        return millisClock.getAsLong();
+    }
 
-boolean hasElapsed(Duration duration, long sinceNanos) {
-return nanos() - sinceNanos >= duration.toNanos();
-}
+    boolean hasElapsed(Duration duration, long sinceNanos) {
+        return nanos() - sinceNanos >= duration.toNanos();
+    }
 
-/** Returns a file of the group, in a directory that exists. Blocks. */
-Path createPath(String name) throws IOException {
-Path file = directory.orElseThrow(() -> new IOException("banyan.state-directory is not set")).resolve(name);
-AtomicFile.at(Objects.requireNonNull(file.getParent())).withPermissions("rwx------").createDirectories();
-return file;
-}
+    /** Returns a file of the group, in a directory that exists. Blocks. */
+    Path createPath(String name) throws IOException {
+        Path file = directory
+                .orElseThrow(() -> new IOException("banyan.state-directory is not set"))
+                .resolve(name);
+        AtomicFile.at(Objects.requireNonNull(file.getParent()))
+                .withPermissions("rwx------")
+                .createDirectories();
+        return file;
+    }
 }

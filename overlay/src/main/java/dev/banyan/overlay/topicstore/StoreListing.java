@@ -1,120 +1,123 @@
 package dev.banyan.overlay.topicstore;
 
-import java.util.HashMap;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.time.Duration;
 import java.util.Queue;
-import java.util.ArrayDeque;
 
 /** Lists the stores for one subscription, in passes. Passes become rare while nothing suggests that live delivery has missed a stream. */
 final class StoreListing {
-private static final Duration PAUSE_MIN = Duration.ofMillis(250);
-private static final Duration PAUSE_MAX = Duration.ofSeconds(16);
+    private static final Duration PAUSE_MIN = Duration.ofMillis(250);
+    private static final Duration PAUSE_MAX = Duration.ofSeconds(16);
 
-interface Owner {
-/** @param forgotten see {@link ReadPosition#advance} */
-void listed(List<StreamSummary> streams, boolean forgotten);
+    interface Owner {
+        /** Takes one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
+        void listed(List<StreamSummary> streams, boolean forgotten);
 
-/** @param complete whether every store that is still awaited has responded */
-void passEnded(boolean complete);
+        /** Ends a pass, which is complete if every store that is still awaited has responded. */
+        void passEnded(boolean complete);
 
-/** A response has been handled. */
-void advance();
-}
+        /** A response has been handled. */
+        void advance();
+    }
 
-private final StoreContext context;
-private final ReadPosition position;
-private final Owner owner;
-private final boolean withContent;
-private final Queue<KnownStore> remaining = new ArrayDeque<>();
+    private final StoreContext context;
+    private final ReadPosition position;
+    private final Owner owner;
+    private final boolean withContent;
+    private final Queue<KnownStore> remaining = new ArrayDeque<>();
 
-/** By node, the store that has been listed to its end at least once. */
-private final Map<String, Long> finished = new HashMap<>();
+    /** By node, the store that has been listed to its end at least once. */
+    private final Map<String, Long> finished = new HashMap<>();
 
-private Duration pause = Duration.ZERO;
-private long endedNanos;
-private boolean complete;
-private boolean asking;
+    private Duration pause = Duration.ZERO;
+    private long endedNanos;
+    private boolean complete;
+    private boolean asking;
 
-/** Whether the outstanding request precedes {@link #relist}. */
-private boolean stale;
+    /** Whether the outstanding request precedes {@link #relist}. */
+    private boolean stale;
 
-private boolean cancelled;
+    private boolean cancelled;
 
-StoreListing(StoreContext context, ReadPosition position, boolean withContent, Owner owner) {
-this.context = context;
-this.position = position;
-this.withContent = withContent;
-this.owner = owner;
-this.endedNanos = context.host.nanos();
-}
+    StoreListing(StoreContext context, ReadPosition position, boolean withContent, Owner owner) {
+        this.context = context;
+        this.position = position;
+        this.withContent = withContent;
+        this.owner = owner;
+        this.endedNanos = context.host.nanos();
+    }
 
-void hurry() {
-pause = Duration.ZERO;
-}
+    void hurry() {
+        pause = Duration.ZERO;
+    }
 
-/** Counts every store as unlisted until it has answered a later request. */
-void relist() {
-finished.clear();
-stale = true;
-}
+    /** Counts every store as unlisted until it has answered a later request. */
+    void relist() {
+        finished.clear();
+        stale = true;
+    }
 
-void cancel() {
-cancelled = true;
-}
+    void cancel() {
+        cancelled = true;
+    }
 
-/** The stores that have yet to be listed to their end. */
-List<KnownStore> unlisted() {
-return context.catalog.of(position.key).stream().filter(store -> finished.getOrDefault(store.node(), 0L) != store.id()).toList();
-}
+    /** The stores that have yet to be listed to their end. */
+    List<KnownStore> unlisted() {
+        return context.catalog.of(position.key).stream()
+                .filter(store -> finished.getOrDefault(store.node(), 0L) != store.id())
+                .toList();
+    }
 
-/** Requests the next page, if one is due. */
-void next() {
-if (asking || cancelled || (remaining.isEmpty() && !context.host.hasElapsed(pause, endedNanos))) {
-return;
-}
-if (remaining.isEmpty()) {
-List<KnownStore> stores = context.catalog.of(position.key);
-stores.stream().filter(KnownStore::online).forEach(remaining::add);
-complete = stores.stream().allMatch(store -> store.online() || !context.catalog.isAwaited(store));
-pause = pause.isZero() ? PAUSE_MIN : Collections.min(List.of(PAUSE_MAX, pause.multipliedBy(2)));
-}
-KnownStore store = remaining.peek();
-if (store == null) {
-endPass();
-} else {
-asking = true;
-stale = false;
-context.client.ask(store, position.nextPage(store.id(), withContent), response -> received(store, response));
-}
-}
+    /** Requests the next page, if one is due. */
+    void next() {
+        if (asking || cancelled || (remaining.isEmpty() && !context.host.hasElapsed(pause, endedNanos))) {
+            return;
+        }
+        if (remaining.isEmpty()) {
+            List<KnownStore> stores = context.catalog.of(position.key);
+            stores.stream().filter(KnownStore::online).forEach(remaining::add);
+            complete = stores.stream().allMatch(store -> store.online() || !context.catalog.isAwaited(store));
+            pause = pause.isZero() ? PAUSE_MIN : Collections.min(List.of(PAUSE_MAX, pause.multipliedBy(2)));
+        }
+        KnownStore store = remaining.peek();
+        if (store == null) {
+            endPass();
+        } else {
+            asking = true;
+            stale = false;
+            context.client.ask(
+                    store, position.nextPage(store.id(), withContent), response -> received(store, response));
+        }
+    }
 
-private void received(KnownStore store, StoreMessage response) {
-asking = false;
-if (cancelled) {
-return;
-}
-if (response instanceof StoreMessage.Page page) {
-owner.listed(page.streams(), position.advance(store.id(), page));
-if (!page.more() && !stale) {
-finished.put(store.node(), store.id());
-remaining.remove();
-}
-} else {
-complete = false;
-pause = PAUSE_MIN;
-remaining.remove();
-}
-if (remaining.isEmpty()) {
-endPass();
-}
-owner.advance();
-}
+    private void received(KnownStore store, StoreMessage response) {
+        asking = false;
+        if (cancelled) {
+            return;
+        }
+        if (response instanceof StoreMessage.Page page) {
+            owner.listed(page.streams(), position.advance(store.id(), page));
+            if (!page.more() && !stale) {
+                finished.put(store.node(), store.id());
+                remaining.remove();
+            }
+        } else {
+            complete = false;
+            pause = PAUSE_MIN;
+            remaining.remove();
+        }
+        if (remaining.isEmpty()) {
+            endPass();
+        }
+        owner.advance();
+    }
 
-private void endPass() {
-endedNanos = context.host.nanos();
-owner.passEnded(complete);
-}
+    private void endPass() {
+        endedNanos = context.host.nanos();
+        owner.passEnded(complete);
+    }
 }

@@ -1,86 +1,90 @@
 package dev.banyan.overlay.topicstore;
 
-import org.slf4j.Logger;
-import dev.banyan.overlay.live.core.TopicFilter;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
-import dev.banyan.overlay.live.core.GapReason;
-import java.util.List;
 import dev.banyan.overlay.live.core.EndCause;
-import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.SlowPolicy;
+import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.TopicFilter;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Writes the live messages of one pattern to the store. Publishers wait for a slow disk, but not for one that fails. */
 final class StoreRecorder implements ChunkFeed.Receiver {
-private static final Logger LOG = LoggerFactory.getLogger(StoreRecorder.class);
-private static final int WINDOW_BYTES = 4 << 20;
+    private static final Logger LOG = LoggerFactory.getLogger(StoreRecorder.class);
+    private static final int WINDOW_BYTES = 4 << 20;
 
-private final StoreHost host;
-private final TopicStore store;
-private final TopicFilter pattern;
-private @Nullable ChunkFeed feed;
-private long unsyncedBytes;
-private String lastFailure = "";
+    private final StoreHost host;
+    private final TopicStore store;
+    private final TopicFilter pattern;
+    private @Nullable ChunkFeed feed;
+    private long unsyncedBytes;
+    private String lastFailure = "";
 
-StoreRecorder(StoreHost host, TopicStore store, TopicFilter pattern) {
-this.host = host;
-this.store = store;
-this.pattern = pattern;
-}
+    StoreRecorder(StoreHost host, TopicStore store, TopicFilter pattern) {
+        this.host = host;
+        this.store = store;
+        this.pattern = pattern;
+    }
 
-/** Subscribes, also after a failure. */
-void tick() {
-if (feed == null) {
-feed = new ChunkFeed(host, listener -> host.streams().subscribe(pattern.key(), new StartAt(1), SlowPolicy.BLOCK, listener), WINDOW_BYTES, this);
-}
-}
+    /** Subscribes, also after a failure. */
+    void tick() {
+        if (feed == null) {
+            feed = new ChunkFeed(
+                    host,
+                    listener -> host.streams().subscribe(pattern.key(), new StartAt(1), SlowPolicy.BLOCK, listener),
+                    WINDOW_BYTES,
+                    this);
+        }
+    }
 
-@Override
-public long heldBytes() {
-return unsyncedBytes;
-}
+    @Override
+    public long heldBytes() {
+        return unsyncedBytes;
+    }
 
-@Override
-public void received(StreamKey stream, Chunk chunk) {
-unsyncedBytes += chunk.bytes().length;
-store.write(List.of(StoreUpdate.received(stream, chunk)), synced -> {
-unsyncedBytes -= chunk.bytes().length;
-if (feed != null) {
-feed.grant();
-}
-});
-}
+    @Override
+    public void received(StreamKey stream, Chunk chunk) {
+        unsyncedBytes += chunk.bytes().length;
+        store.write(List.of(StoreUpdate.received(stream, chunk)), synced -> {
+            unsyncedBytes -= chunk.bytes().length;
+            if (feed != null) {
+                feed.grant();
+            }
+        });
+    }
 
-@Override
-public void jumped(StreamKey stream, long number, GapReason reason) {
-reached(stream, number, false);
-}
+    @Override
+    public void jumped(StreamKey stream, long number, GapReason reason) {
+        reached(stream, number, false);
+    }
 
-@Override
-public void ended(StreamKey stream, long last, EndCause cause) {
-reached(stream, last, cause == EndCause.CLOSED);
-}
+    @Override
+    public void ended(StreamKey stream, long last, EndCause cause) {
+        reached(stream, last, cause == EndCause.CLOSED);
+    }
 
-private void reached(StreamKey stream, long last, boolean closed) {
-if (last > 0) {
-store.write(List.of(StoreUpdate.reached(stream, last, closed)), synced -> {});
-}
-}
+    private void reached(StreamKey stream, long last, boolean closed) {
+        if (last > 0) {
+            store.write(List.of(StoreUpdate.reached(stream, last, closed)), synced -> {});
+        }
+    }
 
-@Override
-public void interrupted() {
-store.interrupted();
-}
+    @Override
+    public void interrupted() {
+        store.interrupted();
+    }
 
-@Override
-public void closed(String reason, boolean failure) {
-if (failure) {
-store.interrupted();
-}
-feed = null;
-if (failure && !reason.equals(lastFailure)) {
-lastFailure = reason;
-LOG.warn("the store has lost its subscription to {}: {}; subscribing again", pattern.text(), reason);
-}
-}
+    @Override
+    public void closed(String reason, boolean failure) {
+        if (failure) {
+            store.interrupted();
+        }
+        feed = null;
+        if (failure && !reason.equals(lastFailure)) {
+            lastFailure = reason;
+            LOG.warn("the store has lost its subscription to {}: {}; subscribing again", pattern.text(), reason);
+        }
+    }
 }

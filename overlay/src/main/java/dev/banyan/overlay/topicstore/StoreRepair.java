@@ -1,111 +1,130 @@
 package dev.banyan.overlay.topicstore;
 
-import java.util.Set;
-import java.util.ArrayDeque;
 import dev.banyan.overlay.live.core.TopicFilter;
+import java.sql.SQLException;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import java.sql.SQLException;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** Copies from one other store what this one lacks. The revision advances only when a whole page is synced, so a failure repeats the page. */
 final class StoreRepair {
-private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-private record Hole(StreamSummary source, long from, long to) {}
+    private record Hole(StreamSummary source, long from, long to) {}
 
-private final StoreHost host;
-private final TopicStore store;
-private final StoreClient client;
-private final KnownStore peer;
-private @Nullable Runnable next = this::resume;
-private long pausedNanos;
+    private final StoreHost host;
+    private final TopicStore store;
+    private final StoreClient client;
+    private final KnownStore peer;
+    private @Nullable Runnable next = this::resume;
+    private long pausedNanos;
 
-StoreRepair(StoreHost host, TopicStore store, StoreClient client, KnownStore peer) {
-this.host = host;
-this.store = store;
-this.client = client;
-this.peer = peer;
-this.pausedNanos = host.nanos() - INTERVAL.toNanos();
-}
+    StoreRepair(StoreHost host, TopicStore store, StoreClient client, KnownStore peer) {
+        this.host = host;
+        this.store = store;
+        this.client = client;
+        this.peer = peer;
+        this.pausedNanos = host.nanos() - INTERVAL.toNanos();
+    }
 
-void tick() {
-Runnable step = next;
-if (step != null && host.hasElapsed(INTERVAL, pausedNanos)) {
-next = null;
-step.run();
-}
-}
+    void tick() {
+        Runnable step = next;
+        if (step != null && host.hasElapsed(INTERVAL, pausedNanos)) {
+            next = null;
+            step.run();
+        }
+    }
 
-private void pause(Runnable step) {
-next = step;
-pausedNanos = host.nanos();
-}
+    private void pause(Runnable step) {
+        next = step;
+        pausedNanos = host.nanos();
+    }
 
-private void resume() {
-store.access(database -> database.copiedFrom(peer), this::list, cause -> pause(this::resume));
-}
+    private void resume() {
+        store.access(database -> database.copiedFrom(peer), this::list, cause -> pause(this::resume));
+    }
 
-private void list(long revision) {
-List<String> keys = host.settings().patterns().stream().map(pattern -> new TopicFilter(pattern).key()).toList();
-client.ask(peer, new StoreMessage.ListStreams(keys, revision, StoreMessage.ANY_TIME, Set.of(), true), response -> {
-if (!(response instanceof StoreMessage.Page page) || page.revision() == revision) {
-pause(this::resume);
-} else if (page.more()) {
-copy(page);
-} else {
-// The newest messages are probably on their way here.
-pause(() -> copy(page));
-}
-});
-}
+    private void list(long revision) {
+        List<String> keys = host.settings().patterns().stream()
+                .map(pattern -> new TopicFilter(pattern).key())
+                .toList();
+        client.ask(
+                peer, new StoreMessage.ListStreams(keys, revision, StoreMessage.ANY_TIME, Set.of(), true), response -> {
+                    if (!(response instanceof StoreMessage.Page page) || page.revision() == revision) {
+                        pause(this::resume);
+                    } else if (page.more()) {
+                        copy(page);
+                    } else {
+                        // The newest messages are probably on their way here.
+                        pause(() -> copy(page));
+                    }
+                });
+    }
 
-private void copy(StoreMessage.Page page) {
-write(page.streams().stream().map(source -> StoreUpdate.copied(source, source.content())).toList(), () -> store.access(database -> holes(database, page), holes -> fill(holes, page.revision()), cause -> pause(this::resume)));
-}
+    private void copy(StoreMessage.Page page) {
+        write(
+                page.streams().stream()
+                        .map(source -> StoreUpdate.copied(source, source.content()))
+                        .toList(),
+                () -> store.access(
+                        database -> holes(database, page),
+                        holes -> fill(holes, page.revision()),
+                        cause -> pause(this::resume)));
+    }
 
-private void write(List<StoreUpdate> updates, Runnable then) {
-store.write(updates, synced -> {
-if (synced) {
-then.run();
-} else {
-pause(this::resume);
-}
-});
-}
+    private void write(List<StoreUpdate> updates, Runnable then) {
+        store.write(updates, synced -> {
+            if (synced) {
+                then.run();
+            } else {
+                pause(this::resume);
+            }
+        });
+    }
 
-private static Deque<Hole> holes(MessageDatabase database, StoreMessage.Page page) throws SQLException {
-Deque<Hole> holes = new ArrayDeque<>();
-for (StreamSummary source : page.streams()) {
-NumberRanges own = database.synced(source.stream());
-for (NumberRanges.Range range : source.synced().ranges()) {
-own.missing(range.from(), range.to()).forEach(missing -> holes.add(new Hole(source, missing.from(), missing.to())));
-}
-}
-return holes;
-}
+    private static Deque<Hole> holes(MessageDatabase database, StoreMessage.Page page) throws SQLException {
+        Deque<Hole> holes = new ArrayDeque<>();
+        for (StreamSummary source : page.streams()) {
+            NumberRanges own = database.synced(source.stream());
+            for (NumberRanges.Range range : source.synced().ranges()) {
+                own.missing(range.from(), range.to())
+                        .forEach(missing -> holes.add(new Hole(source, missing.from(), missing.to())));
+            }
+        }
+        return holes;
+    }
 
-private void fill(Deque<Hole> holes, long revision) {
-Hole hole = holes.poll();
-if (hole == null) {
-store.access(database -> {
-database.copied(peer, revision);
-return revision;
-}, this::list, cause -> pause(this::resume));
-return;
-}
-client.ask(peer, new StoreMessage.Read(hole.source().stream(), hole.from(), hole.to(), StoreMessage.ANY_TIME), response -> {
-if (!(response instanceof StoreMessage.Content content)) {
-pause(this::resume);
-return;
-}
-List<Chunk> chunks = content.chunks();
-long reached = chunks.isEmpty() ? hole.to() : chunks.get(chunks.size() - 1).last();
-if (reached < hole.to()) {
-holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));
-}
-write(List.of(StoreUpdate.copied(hole.source(), chunks)), () -> fill(holes, revision));
-});
-}
+    private void fill(Deque<Hole> holes, long revision) {
+        Hole hole = holes.poll();
+        if (hole == null) {
+            store.access(
+                    database -> {
+                        database.copied(peer, revision);
+                        return revision;
+                    },
+                    this::list,
+                    cause -> pause(this::resume));
+            return;
+        }
+        client.ask(
+                peer,
+                new StoreMessage.Read(hole.source().stream(), hole.from(), hole.to(), StoreMessage.ANY_TIME),
+                response -> {
+                    if (!(response instanceof StoreMessage.Content content)) {
+                        pause(this::resume);
+                        return;
+                    }
+                    List<Chunk> chunks = content.chunks();
+                    long reached = chunks.isEmpty()
+                            ? hole.to()
+                            : chunks.get(chunks.size() - 1).last();
+                    if (reached < hole.to()) {
+                        holes.addFirst(new Hole(hole.source(), reached + 1, hole.to()));
+                    }
+                    write(List.of(StoreUpdate.copied(hole.source(), chunks)), () -> fill(holes, revision));
+                });
+    }
 }

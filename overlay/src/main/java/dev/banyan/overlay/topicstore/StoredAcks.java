@@ -1,190 +1,209 @@
 package dev.banyan.overlay.topicstore;
 
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.time.Duration;
 import dev.banyan.overlay.OverlayException;
-import java.util.Queue;
-import org.jspecify.annotations.Nullable;
-import java.util.concurrent.Executor;
-import java.util.List;
-import java.util.LinkedHashMap;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Waits until enough stores have synced the messages of one publisher. One request per store is outstanding, and its response covers all messages. */
 public final class StoredAcks implements StoreContext.Activity {
-private record Waiting(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
+    private record Waiting(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
 
-/** What one run of a store has said. */
-private static final class Replica {
-StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "");
-boolean asked;
+    /** What one run of a store has said. */
+    private static final class Replica {
+        StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "");
+        boolean asked;
 
-/** Why the last request failed, until the next tick repeats it. */
-@Nullable String failure;
+        /** Why the last request failed, until the next tick repeats it. */
+        @Nullable
+        String failure;
 
-boolean has(Waiting waiting) {
-return confirmed.synced().contains(waiting.from(), waiting.to());
-}
+        boolean has(Waiting waiting) {
+            return confirmed.synced().contains(waiting.from(), waiting.to());
+        }
 
-boolean refuses(Waiting waiting) {
-return confirmed.failedUpTo() >= waiting.from() && !confirmed.synced().contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo()));
-}
-}
+        boolean refuses(Waiting waiting) {
+            return confirmed.failedUpTo() >= waiting.from()
+                    && !confirmed.synced().contains(waiting.from(), Math.min(waiting.to(), confirmed.failedUpTo()));
+        }
+    }
 
-private final StoreContext context;
-private final StreamKey stream;
-private final int required;
-private final Duration timeout;
-private final Executor callbacks;
+    private final StoreContext context;
+    private final StreamKey stream;
+    private final int required;
+    private final Duration timeout;
+    private final Executor callbacks;
 
-/** The publisher bounds it by {@link #pending}. */
-private final Queue<Waiting> line = new ConcurrentLinkedQueue<>();
+    /** The publisher bounds it by {@link #pending}. */
+    private final Queue<Waiting> line = new ConcurrentLinkedQueue<>();
 
-private final AtomicInteger pending = new AtomicInteger();
-private final AtomicBoolean woken = new AtomicBoolean();
-private final Map<KnownStore, Replica> replicas = new LinkedHashMap<>();
-private boolean active;
-private @Nullable String stopped;
+    private final AtomicInteger pending = new AtomicInteger();
+    private final AtomicBoolean woken = new AtomicBoolean();
+    private final Map<KnownStore, Replica> replicas = new LinkedHashMap<>();
+    private boolean active;
+    private @Nullable String stopped;
 
-StoredAcks(StoreContext context, StreamKey stream, int required, Duration timeout, Executor callbacks) {
-this.context = context;
-this.stream = stream;
-this.required = required;
-this.timeout = timeout;
-this.callbacks = callbacks;
-}
+    StoredAcks(StoreContext context, StreamKey stream, int required, Duration timeout, Executor callbacks) {
+        this.context = context;
+        this.stream = stream;
+        this.required = required;
+        this.timeout = timeout;
+        this.callbacks = callbacks;
+    }
 
-/** Completes {@code copies} with the number of stores that have synced a range of messages, once they are enough. Any thread, in the order of {@code to}. */
-public void await(long from, long to, CompletableFuture<Integer> copies) {
-pending.incrementAndGet();
-line.add(new Waiting(from, to, context.host.nanos(), copies));
-if (woken.compareAndSet(false, true)) {
-context.host.loop().execute(this::wake);
-}
-}
+    /** Completes {@code copies} with the number of stores that have synced a range of messages, once they are enough. Any thread, in the order of {@code to}. */
+    public void await(long from, long to, CompletableFuture<Integer> copies) {
+        pending.incrementAndGet();
+        line.add(new Waiting(from, to, context.host.nanos(), copies));
+        if (woken.compareAndSet(false, true)) {
+            context.host.loop().execute(this::wake);
+        }
+    }
 
-/** Fails what is not confirmed, because the publisher has failed. Any thread. */
-public void fail(String reason) {
-context.host.loop().execute(() -> {
-stopped = reason;
-advance();
-});
-}
+    /** Fails what is not confirmed, because the publisher has failed. Any thread. */
+    public void fail(String reason) {
+        context.host.loop().execute(() -> {
+            stopped = reason;
+            advance();
+        });
+    }
 
-/** Returns the number of incomplete results of {@link #await}. Any thread. */
-public int pending() {
-return pending.get();
-}
+    /** Returns the number of incomplete results of {@link #await}. Any thread. */
+    public int pending() {
+        return pending.get();
+    }
 
-private void wake() {
-woken.set(false);
-if (active) {
-advance();
-} else {
-active = true;
-context.add(this);
-storesChanged();
-}
-}
+    private void wake() {
+        woken.set(false);
+        if (active) {
+            advance();
+        } else {
+            active = true;
+            context.add(this);
+            storesChanged();
+        }
+    }
 
-@Override
-public void storesChanged() {
-List<KnownStore> stores = context.catalog.of(stream.topic());
-replicas.keySet().retainAll(stores);
-stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
-advance();
-}
+    @Override
+    public void storesChanged() {
+        List<KnownStore> stores = context.catalog.of(stream.topic());
+        replicas.keySet().retainAll(stores);
+        stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
+        advance();
+    }
 
-@Override
-public void tick() {
-advance();
-if (line.isEmpty()) {
-active = false;
-context.remove(this);
-}
-replicas.values().forEach(replica -> replica.failure = null);
-replicas.forEach(this::ask);
-}
+    @Override
+    public void tick() {
+        advance();
+        if (line.isEmpty()) {
+            active = false;
+            context.remove(this);
+        }
+        replicas.values().forEach(replica -> replica.failure = null);
+        replicas.forEach(this::ask);
+    }
 
-@Override
-public void stop() {
-stopped = "this node has left the group";
-advance();
-}
+    @Override
+    public void stop() {
+        stopped = "this node has left the group";
+        advance();
+    }
 
-private void advance() {
-List<Runnable> results = new ArrayList<>();
-while (!line.isEmpty() && decide(line.element(), results)) {
-line.remove();
-pending.decrementAndGet();
-}
-if (!results.isEmpty()) {
-callbacks.execute(() -> results.forEach(Runnable::run));
-}
-replicas.forEach(this::ask);
-}
+    private void advance() {
+        List<Runnable> results = new ArrayList<>();
+        while (!line.isEmpty() && decide(line.element(), results)) {
+            line.remove();
+            pending.decrementAndGet();
+        }
+        if (!results.isEmpty()) {
+            callbacks.execute(() -> results.forEach(Runnable::run));
+        }
+        replicas.forEach(this::ask);
+    }
 
-private boolean decide(Waiting waiting, List<Runnable> results) {
-int having = 0;
-int refusing = 0;
-for (Replica replica : replicas.values()) {
-having += replica.has(waiting) ? 1 : 0;
-refusing += replica.refuses(waiting) ? 1 : 0;
-}
-int copies = having;
-if (copies >= required) {
-results.add(() -> waiting.copies().complete(copies));
-return true;
-}
-boolean hopeless = replicas.size() < required ? context.hasDiscovered(waiting.sinceNanos()) : replicas.size() - refusing < required;
-if (stopped == null && !hopeless && !context.host.hasElapsed(timeout, waiting.sinceNanos())) {
-return false;
-}
-String text = "message " + waiting.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic() + " is stored on " + copies + " of the " + required + " required nodes: " + cause(waiting) + "; subscribers may still receive it";
-results.add(() -> waiting.copies().completeExceptionally(new OverlayException(text)));
-return true;
-}
+    private boolean decide(Waiting waiting, List<Runnable> results) {
+        int having = 0;
+        int refusing = 0;
+        for (Replica replica : replicas.values()) {
+            having += replica.has(waiting) ? 1 : 0;
+            refusing += replica.refuses(waiting) ? 1 : 0;
+        }
+        int copies = having;
+        if (copies >= required) {
+            results.add(() -> waiting.copies().complete(copies));
+            return true;
+        }
+        boolean hopeless = replicas.size() < required
+                ? context.hasDiscovered(waiting.sinceNanos())
+                : replicas.size() - refusing < required;
+        if (stopped == null && !hopeless && !context.host.hasElapsed(timeout, waiting.sinceNanos())) {
+            return false;
+        }
+        String text = "message " + waiting.to() + " of publisher " + stream.publisher() + " on topic " + stream.topic()
+                + " is stored on " + copies + " of the " + required + " required nodes: " + cause(waiting)
+                + "; subscribers may still receive it";
+        results.add(() -> waiting.copies().completeExceptionally(new OverlayException(text)));
+        return true;
+    }
 
-private String cause(Waiting waiting) {
-if (stopped != null) {
-return stopped;
-}
-if (replicas.size() < required) {
-return (replicas.isEmpty() ? "no node stores the topic" : "the topic is stored only by " + replicas.keySet().stream().map(KnownStore::node).collect(Collectors.joining(", "))) + " (banyan.topic.durable)";
-}
-List<String> causes = new ArrayList<>();
-replicas.forEach((store, replica) -> {
-if (replica.refuses(waiting)) {
-causes.add(store.node() + " cannot write: " + replica.confirmed.cause());
-} else if (!store.online()) {
-causes.add(store.node() + " is offline");
-} else if (!replica.has(waiting)) {
-causes.add(store.node() + " has not confirmed it" + (replica.failure == null ? "" : ": " + replica.failure));
-}
-});
-return String.join(", ", causes);
-}
+    private String cause(Waiting waiting) {
+        if (stopped != null) {
+            return stopped;
+        }
+        if (replicas.size() < required) {
+            return (replicas.isEmpty()
+                            ? "no node stores the topic"
+                            : "the topic is stored only by "
+                                    + replicas.keySet().stream()
+                                            .map(KnownStore::node)
+                                            .collect(Collectors.joining(", ")))
+                    + " (banyan.topic.durable)";
+        }
+        List<String> causes = new ArrayList<>();
+        replicas.forEach((store, replica) -> {
+            if (replica.refuses(waiting)) {
+                causes.add(store.node() + " cannot write: " + replica.confirmed.cause());
+            } else if (!store.online()) {
+                causes.add(store.node() + " is offline");
+            } else if (!replica.has(waiting)) {
+                causes.add(store.node() + " has not confirmed it"
+                        + (replica.failure == null ? "" : ": " + replica.failure));
+            }
+        });
+        return String.join(", ", causes);
+    }
 
-private void ask(KnownStore store, Replica replica) {
-if (replica.asked || replica.failure != null || !store.online()) {
-return;
-}
-line.stream().filter(waiting -> !replica.has(waiting) && !replica.refuses(waiting)).findFirst().ifPresent(waiting -> {
-replica.asked = true;
-context.client.ask(store, new StoreMessage.Confirm(stream, waiting.from(), waiting.to()), response -> {
-replica.asked = false;
-if (response instanceof StoreMessage.Confirmed confirmed) {
-replica.confirmed = confirmed;
-} else {
-replica.failure = response instanceof StoreMessage.Failed failed ? failed.cause() : "its response is invalid";
-}
-advance();
-});
-});
-}
+    private void ask(KnownStore store, Replica replica) {
+        if (replica.asked || replica.failure != null || !store.online()) {
+            return;
+        }
+        line.stream()
+                .filter(waiting -> !replica.has(waiting) && !replica.refuses(waiting))
+                .findFirst()
+                .ifPresent(waiting -> {
+                    replica.asked = true;
+                    context.client.ask(
+                            store, new StoreMessage.Confirm(stream, waiting.from(), waiting.to()), response -> {
+                                replica.asked = false;
+                                if (response instanceof StoreMessage.Confirmed confirmed) {
+                                    replica.confirmed = confirmed;
+                                } else {
+                                    replica.failure = response instanceof StoreMessage.Failed failed
+                                            ? failed.cause()
+                                            : "its response is invalid";
+                                }
+                                advance();
+                            });
+                });
+    }
 }

@@ -1,16 +1,18 @@
 package dev.banyan.overlay.topicstore;
 
-import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.tree.protocol.NodeId;
 
 /** Identifies a stream in stores, without the address of its node. */
 record StreamKey(String topic, PublisherId publisher) {
-static StreamKey of(StreamId id) {
-return new StreamKey(id.topic(), new PublisherId(id.publisher().name(), id.publisher().incarnation(), id.number()));
-}
+    static StreamKey of(StreamId id) {
+        return new StreamKey(
+                id.topic(),
+                new PublisherId(id.publisher().name(), id.publisher().incarnation(), id.number()));
+    }
 
-StreamId toStreamId() {
-return new StreamId(topic, NodeId.outbound(publisher.node(), publisher.life()), publisher.number());
-}
+    StreamId toStreamId() {
+        return new StreamId(topic, NodeId.outbound(publisher.node(), publisher.life()), publisher.number());
+    }
 }

@@ -11,10 +11,17 @@ import java.util.List;
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
  * @param content all stored messages, if they are few and were requested
  */
-record StreamSummary(StreamKey stream, long revision, NumberRanges synced, long last, boolean closed, long micros,  List<Chunk> content) {
-static final long UNKNOWN_TIME = Long.MIN_VALUE;
+record StreamSummary(
+        StreamKey stream,
+        long revision,
+        NumberRanges synced,
+        long last,
+        boolean closed,
+        long micros,
+        List<Chunk> content) {
+    static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
-StreamSummary with(List<Chunk> chunks) {
-return new StreamSummary(stream, revision, synced, last, closed, micros,  chunks);
-}
+    StreamSummary with(List<Chunk> chunks) {
+        return new StreamSummary(stream, revision, synced, last, closed, micros, chunks);
+    }
 }

@@ -1,8 +1,5 @@
 package dev.banyan.overlay.live;
 
-import dev.banyan.overlay.live.core.RecoveryMessage;
-import java.util.stream.Stream;
-import java.util.Collections;
 import dev.banyan.overlay.live.core.Departed;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.Extent;
@@ -10,6 +7,7 @@ import dev.banyan.overlay.live.core.Floor;
 import dev.banyan.overlay.live.core.HeldRange;
 import dev.banyan.overlay.live.core.LiveFrame;
 import dev.banyan.overlay.live.core.LiveMembershipRecord;
+import dev.banyan.overlay.live.core.RecoveryMessage;
 import dev.banyan.overlay.live.core.RootTerm;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
@@ -21,8 +19,10 @@ import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Frames of every kind, with ordinary and with the most extreme values. */
 final class LiveFrameSamples {
@@ -93,7 +93,9 @@ final class LiveFrameSamples {
                 new LiveFrame.Demoted(Integer.MAX_VALUE, false),
                 new LiveFrame.Leaving(SHORT_NODE)));
         RecoveryMessage.History history = new RecoveryMessage.History(
-                LONG_STREAM, true, Collections.nCopies(RecoveryMessage.MARKS_MAX, new RecoveryMessage.Mark(MOST, MOST)));
+                LONG_STREAM,
+                true,
+                Collections.nCopies(RecoveryMessage.MARKS_MAX, new RecoveryMessage.Mark(MOST, MOST)));
         Stream.of(
                         new RecoveryMessage.History(STREAM, false, List.of()),
                         new RecoveryMessage.Retained(history, FAR, EndCause.LOST, MOST),

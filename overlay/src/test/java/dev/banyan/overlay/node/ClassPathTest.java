@@ -54,7 +54,8 @@ class ClassPathTest {
             "jackson-module-scala",
             "paranamer",
             "jackson-dataformat-csv",
-            "ssl-config-core", "sqlite-jdbc",
+            "ssl-config-core",
+            "sqlite-jdbc",
             "netty-tcnative-boringssl-static",
             "netty-tcnative-classes",
             "netty-transport-native-epoll");
@@ -101,12 +102,13 @@ class ClassPathTest {
     @Test
     @Tag("long")
     void aStoringNodeNamesTheMissingLibrary() throws Exception {
-assertThat(run(without(List.of(EXTRAS)), Map.of("topic.durable.0", "orders.>"), "")).contains("banyan.topic.durable needs org.xerial:sqlite-jdbc");
-}
+        assertThat(run(without(List.of(EXTRAS)), Map.of("topic.durable.0", "orders.>"), ""))
+                .contains("banyan.topic.durable needs org.xerial:sqlite-jdbc");
+    }
 
-@Test
-@Tag("long")
-void aCoreNodeNamesTheMissingModule() throws Exception {
+    @Test
+    @Tag("long")
+    void aCoreNodeNamesTheMissingModule() throws Exception {
         assertThat(run(without(List.of(CORE)), Map.of(), ""))
                 .contains("refused: pekko-cluster-typed_2.13 is missing from the class path; a core node needs it");
     }

@@ -1,172 +1,192 @@
 package dev.banyan.overlay.node;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterAll;
-import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.Group;
-import dev.banyan.overlay.BlockingPublisher;
-import dev.banyan.overlay.Ack;
-import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.AckRequirement;
-import java.util.List;
-import dev.banyan.overlay.Await;
-import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.Receipt;
-import dev.banyan.overlay.Subscription;
-import java.util.concurrent.CopyOnWriteArrayList;
-import org.junit.jupiter.api.Test;
-import dev.banyan.overlay.ListenOptions;
-import java.util.Map;
-import java.time.Instant;
-import dev.banyan.overlay.PublisherOptions;
-import java.util.Collections;
-import org.junit.jupiter.api.Tag;
-import dev.banyan.overlay.Publisher;
-import org.junit.jupiter.api.io.TempDir;
-import dev.banyan.overlay.Topic;
-import static org.awaitility.Awaitility.await;
 import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.Await;
+import dev.banyan.overlay.BlockingPublisher;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.SlowPolicy;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.Topic;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.member.GroupMember;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** What an application controls about its listeners and acknowledgements, on real nodes. */
 @Tag("long")
 class TopicApplicationNodesTest {
-private static final PublisherOptions ALL = PublisherOptions.defaults().withAck(Ack.ALL);
+    private static final PublisherOptions ALL = PublisherOptions.defaults().withAck(Ack.ALL);
 
-/** More than a subscription's buffer holds. */
-private static final int BACKLOG = 300;
+    /** More than a subscription's buffer holds. */
+    private static final int BACKLOG = 300;
 
-private static final String LARGE = "x".repeat(10_000);
+    private static final String LARGE = "x".repeat(10_000);
 
-@TempDir
-static Path directory;
+    @TempDir
+    static Path directory;
 
-private static Nodes nodes;
-private static Nodes.Party party;
+    private static Nodes nodes;
+    private static Nodes.Party party;
 
-private final List<String> handled = new CopyOnWriteArrayList<>();
+    private final List<String> handled = new CopyOnWriteArrayList<>();
 
-@BeforeAll
-static void start() {
-nodes = new Nodes(directory).startAll(List.of("a", "b", "closing"), settings -> settings.with("banyan.membership.settle", "1s"));
-party = nodes.party("live");
-}
+    @BeforeAll
+    static void start() {
+        nodes = new Nodes(directory)
+                .startAll(List.of("a", "b", "closing"), settings -> settings.with("banyan.membership.settle", "1s"));
+        party = nodes.party("live");
+    }
 
-@AfterAll
-static void stop() {
-nodes.close();
-}
+    @AfterAll
+    static void stop() {
+        nodes.close();
+    }
 
-private static Topic<String> topic(String node, String name) {
-return party.at(node).topic(name, TopicCodec.text());
-}
+    private static Topic<String> topic(String node, String name) {
+        return party.at(node).topic(name, TopicCodec.text());
+    }
 
-private static void publish(String name, List<String> values) {
-try (BlockingPublisher<String> publisher = topic("a", name).blockingPublisher(ALL)) {
-values.forEach(publisher::publish);
-}
-}
+    private static void publish(String name, List<String> values) {
+        try (BlockingPublisher<String> publisher = topic("a", name).blockingPublisher(ALL)) {
+            values.forEach(publisher::publish);
+        }
+    }
 
-private Subscription withBacklog(String node, String name, CompletionStage<?> gate) {
-Subscription subscription = topic(node, name).onMessage(ListenOptions.latest().withSlowPolicy(SlowPolicy.BLOCK), message -> {
-Await.result(gate, SOON);
-handled.add(message.value());
-});
-subscription.waitUntilReady(SOON);
-publish(name, Collections.nCopies(BACKLOG, LARGE));
-return subscription;
-}
+    private Subscription withBacklog(String node, String name, CompletionStage<?> gate) {
+        Subscription subscription = topic(node, name)
+                .onMessage(ListenOptions.latest().withSlowPolicy(SlowPolicy.BLOCK), message -> {
+                    Await.result(gate, SOON);
+                    handled.add(message.value());
+                });
+        subscription.waitUntilReady(SOON);
+        publish(name, Collections.nCopies(BACKLOG, LARGE));
+        return subscription;
+    }
 
-@Test
-void aListenerWithAnErrorHandlerSurvivesAnException() {
-ListenOptions options = ListenOptions.latest().onError((delivery, error) -> handled.add(error.getClass().getSimpleName()));
-topic("b", "numbers").onMessage(options, message -> handled.add("" + Integer.parseInt(message.value()))).waitUntilReady(SOON);
+    @Test
+    void aListenerWithAnErrorHandlerSurvivesAnException() {
+        ListenOptions options = ListenOptions.latest()
+                .onError((delivery, error) -> handled.add(error.getClass().getSimpleName()));
+        topic("b", "numbers")
+                .onMessage(options, message -> handled.add("" + Integer.parseInt(message.value())))
+                .waitUntilReady(SOON);
 
-publish("numbers", List.of("1", "two", "3"));
+        publish("numbers", List.of("1", "two", "3"));
 
-await().untilAsserted(() -> assertThat(handled).containsExactly("1", "NumberFormatException", "3"));
-}
+        await().untilAsserted(() -> assertThat(handled).containsExactly("1", "NumberFormatException", "3"));
+    }
 
-@Test
-void drainDeliversTheNodesBacklogAndNothingLater() {
-CompletableFuture<Boolean> gate = new CompletableFuture<>();
-CompletionStage<?> drained = withBacklog("b", "drained", gate).drain();
-publish("drained", List.of("late"));
+    @Test
+    void drainDeliversTheNodesBacklogAndNothingLater() {
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        CompletionStage<?> drained = withBacklog("b", "drained", gate).drain();
+        publish("drained", List.of("late"));
 
-gate.complete(true);
+        gate.complete(true);
 
-assertThat(drained).succeedsWithin(SOON);
-assertThat(handled.size()).isEqualTo(BACKLOG);
-}
+        assertThat(drained).succeedsWithin(SOON);
+        assertThat(handled.size()).isEqualTo(BACKLOG);
+    }
 
-@Test
-void closeWaitsUntilTheListenersHaveHandledWhatWasAcknowledged() {
-withBacklog("closing", "jobs", ((GroupMember) party.at("closing")).lifecycle().stopped());
+    @Test
+    void closeWaitsUntilTheListenersHaveHandledWhatWasAcknowledged() {
+        withBacklog(
+                "closing",
+                "jobs",
+                ((GroupMember) party.at("closing")).lifecycle().stopped());
 
-nodes.node("closing").close();
+        nodes.node("closing").close();
 
-assertThat(handled.size()).isEqualTo(BACKLOG);
-}
+        assertThat(handled.size()).isEqualTo(BACKLOG);
+    }
 
-@Test
-void aSubscriptionResumesEachPublisherAtItsOwnPosition() {
-try (BlockingPublisher<String> old = topic("a", "orders").blockingPublisher(ALL); BlockingPublisher<String> next = topic("a", "orders").blockingPublisher(ALL)) {
-List.of("old 1", "old 2", "old 3").forEach(old::publishAndWait);
-next.publishAndWait("next 1");
-Instant between = Instant.now().truncatedTo(ChronoUnit.MICROS);
-next.publishAndWait("next 2");
+    @Test
+    void aSubscriptionResumesEachPublisherAtItsOwnPosition() {
+        try (BlockingPublisher<String> old = topic("a", "orders").blockingPublisher(ALL);
+                BlockingPublisher<String> next = topic("a", "orders").blockingPublisher(ALL)) {
+            List.of("old 1", "old 2", "old 3").forEach(old::publishAndWait);
+            next.publishAndWait("next 1");
+            Instant between = Instant.now().truncatedTo(ChronoUnit.MICROS);
+            next.publishAndWait("next 2");
 
-topic("b", "orders").onMessage(ListenOptions.after(Map.of(old.id(), 2L)), message -> handled.add(message.value()));
-topic("b", "orders").onMessage(ListenOptions.since(between), message -> handled.add("since: " + message.value()));
+            topic("b", "orders")
+                    .onMessage(ListenOptions.after(Map.of(old.id(), 2L)), message -> handled.add(message.value()));
+            topic("b", "orders")
+                    .onMessage(ListenOptions.since(between), message -> handled.add("since: " + message.value()));
 
-await().untilAsserted(() -> assertThat(handled).containsExactlyInAnyOrder("old 3", "next 1", "next 2", "since: next 2"));
-}
-}
+            await().untilAsserted(() ->
+                    assertThat(handled).containsExactlyInAnyOrder("old 3", "next 1", "next 2", "since: next 2"));
+        }
+    }
 
-@Test
-void anAcknowledgementFailsBelowTheMinimumOfMembers() {
-Publisher<String> publisher = topic("a", "counted").publisher(PublisherOptions.defaults(), AckRequirement.members(1));
-assertThatThrownBy(() -> Await.result(publisher.publish("unheard"), SOON)).hasMessageContaining("only 0 of the 1 required");
+    @Test
+    void anAcknowledgementFailsBelowTheMinimumOfMembers() {
+        Publisher<String> publisher =
+                topic("a", "counted").publisher(PublisherOptions.defaults(), AckRequirement.members(1));
+        assertThatThrownBy(() -> Await.result(publisher.publish("unheard"), SOON))
+                .hasMessageContaining("only 0 of the 1 required");
 
-topic("b", "counted").onMessage(message -> {}).waitUntilReady(SOON);
+        topic("b", "counted").onMessage(message -> {}).waitUntilReady(SOON);
 
-assertThat(Await.result(publisher.publish("heard"), SOON).members()).isOne();
-}
+        assertThat(Await.result(publisher.publish("heard"), SOON).members()).isOne();
+    }
 
-@Test
-void callbacksThatBlockDelayNoOtherPublisher() {
-CompletableFuture<Boolean> gate = new CompletableFuture<>();
-int count = Runtime.getRuntime().availableProcessors() + 2;
-for (int index = 0; index < count; index++) {
-topic("a", "blocked").publisher().awaitSubscribers(1, SOON).thenRun(() -> {
-handled.add("entered");
-Await.result(gate, SOON);
-});
-}
-topic("b", "blocked").onMessage(message -> {});
-await().until(() -> handled.size() == count);
+    @Test
+    void callbacksThatBlockDelayNoOtherPublisher() {
+        CompletableFuture<Boolean> gate = new CompletableFuture<>();
+        int count = Runtime.getRuntime().availableProcessors() + 2;
+        for (int index = 0; index < count; index++) {
+            topic("a", "blocked").publisher().awaitSubscribers(1, SOON).thenRun(() -> {
+                handled.add("entered");
+                Await.result(gate, SOON);
+            });
+        }
+        topic("b", "blocked").onMessage(message -> {});
+        await().until(() -> handled.size() == count);
 
-assertThat(topic("b", "unrelated").publisher(ALL).publish("x")).succeedsWithin(SOON);
-gate.complete(true);
-}
+        assertThat(topic("b", "unrelated").publisher(ALL).publish("x")).succeedsWithin(SOON);
+        gate.complete(true);
+    }
 
-@Test
-void aNodeWithSeedsAcknowledgesNothingBeforeItHasMetAnotherMember() {
-Group lost = Await.result(nodes.node("b").join("lost"), SOON);
-Group found = Await.result(nodes.node("b").join("found"), SOON);
-CompletionStage<Receipt> unheard = lost.topic("news", TopicCodec.text()).publisher().publish("x");
-CompletionStage<Receipt> heard = found.topic("news", TopicCodec.text()).publisher().publish("x");
+    @Test
+    void aNodeWithSeedsAcknowledgesNothingBeforeItHasMetAnotherMember() {
+        Group lost = Await.result(nodes.node("b").join("lost"), SOON);
+        Group found = Await.result(nodes.node("b").join("found"), SOON);
+        CompletionStage<Receipt> unheard =
+                lost.topic("news", TopicCodec.text()).publisher().publish("x");
+        CompletionStage<Receipt> heard =
+                found.topic("news", TopicCodec.text()).publisher().publish("x");
 
-lost.leave();
-assertThatThrownBy(() -> Await.result(unheard, SOON)).isInstanceOf(OverlayException.class).hasMessageContaining("has not met another member");
-assertThat(heard).isNotDone();
+        lost.leave();
+        assertThatThrownBy(() -> Await.result(unheard, SOON))
+                .isInstanceOf(OverlayException.class)
+                .hasMessageContaining("has not met another member");
+        assertThat(heard).isNotDone();
 
-nodes.node("a").join("found");
-assertThat(heard).succeedsWithin(SOON);
-}
+        nodes.node("a").join("found");
+        assertThat(heard).succeedsWithin(SOON);
+    }
 }

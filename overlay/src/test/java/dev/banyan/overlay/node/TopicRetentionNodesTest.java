@@ -1,31 +1,33 @@
 package dev.banyan.overlay.node;
 
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Tag;
-import java.util.ArrayList;
-import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.SubscribeOptions;
-import org.junit.jupiter.api.Test;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.List;
-import java.util.concurrent.CompletionStage;
-import dev.banyan.overlay.PublisherOptions;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterEach;
-import java.nio.file.Path;
-import dev.banyan.overlay.Topic;
-import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.Await;
+import static org.awaitility.Awaitility.await;
+
 import dev.banyan.overlay.Ack;
-import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.Await;
+import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.SlowPolicy;
+import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.Topic;
+import dev.banyan.overlay.TopicCodec;
 import io.netty.util.internal.PlatformDependent;
 import java.lang.management.BufferPoolMXBean;
 import java.lang.management.ManagementFactory;
-import static org.awaitility.Awaitility.await;
-import static dev.banyan.overlay.Patience.SOON;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Many publishers on real nodes: what is retained of them, and what it costs. */
 class TopicRetentionNodesTest {
     private static final int BATCH = 100;
@@ -42,7 +44,8 @@ class TopicRetentionNodesTest {
 
     @BeforeEach
     void start() {
-        nodes = new Nodes(directory).startAll(List.of("a", "b"), s -> s.with("banyan.live.report-bytes-per-second", "16 MiB"));
+        nodes = new Nodes(directory)
+                .startAll(List.of("a", "b"), s -> s.with("banyan.live.report-bytes-per-second", "16 MiB"));
         party = nodes.party("live", "a", "b");
     }
 
@@ -71,7 +74,8 @@ class TopicRetentionNodesTest {
         for (int done = 0; done < publishers; done += BATCH) {
             List<CompletionStage<Receipt>> receipts = new ArrayList<>();
             for (int i = 0; i < Math.min(BATCH, publishers - done); i++) {
-                Publisher<byte[]> publisher = topic("a").publisher(PublisherOptions.defaults().withAck(Ack.ALL));
+                Publisher<byte[]> publisher =
+                        topic("a").publisher(PublisherOptions.defaults().withAck(Ack.ALL));
                 receipts.add(publisher.publish(new byte[bytes]));
                 publisher.close();
             }

@@ -219,11 +219,11 @@ final class FakeStreams implements LiveStreams {
         }
 
         @Override
-public void drain() {
-listener.closed("it was drained", false);
-}
+        public void drain() {
+            listener.closed("it was drained", false);
+        }
 
-@Override
+        @Override
         public void cancel() {
             synchronized (FakeStreams.this) {
                 cancelled = true;

@@ -227,13 +227,14 @@ class ListenerSubscriptionTest {
         assertThat(told).containsExactly(1, "gap at 2", 3);
     }
 
-@Test
-void anInterruptionReachesTheGapListenerAsAnEmptyGap() {
-topic(TopicCodec.text()).onMessage(SubscribeOptions.latest(), this::note, this::note);
+    @Test
+    void anInterruptionReachesTheGapListenerAsAnEmptyGap() {
+        topic(TopicCodec.text()).onMessage(SubscribeOptions.latest(), this::note, this::note);
 
-streams.incoming.get(0).listener.interrupted();
+        streams.incoming.get(0).listener.interrupted();
 
-pumpUntil(() -> !told.isEmpty());
-assertThat((Delivery.Gap<?>) told.get(0)).matches(gap -> gap.marksInterruption() && gap.to() - gap.from() + 1 == 0);
-}
+        pumpUntil(() -> !told.isEmpty());
+        assertThat((Delivery.Gap<?>) told.get(0))
+                .matches(gap -> gap.marksInterruption() && gap.to() - gap.from() + 1 == 0);
+    }
 }

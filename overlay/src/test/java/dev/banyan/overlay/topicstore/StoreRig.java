@@ -1,129 +1,150 @@
 package dev.banyan.overlay.topicstore;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.banyan.overlay.live.core.TopicFilter;
-import java.util.List;
-import java.util.TreeMap;
-import java.util.ArrayDeque;
+
 import dev.banyan.overlay.PublisherId;
-import java.nio.file.Files;
-import java.util.Map;
 import dev.banyan.overlay.live.MessageFormat;
+import dev.banyan.overlay.live.core.TopicFilter;
 import java.nio.ByteBuffer;
-import java.time.Duration;
-import java.util.stream.Stream;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.LongStream;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
-import java.sql.SQLException;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 
 /** Real stores of {@code orders.>} on one thread, with a manual clock and direct calls in place of the network. */
 final class StoreRig implements AutoCloseable {
-static final Duration MAX_AGE = Duration.ofHours(1);
-static final Duration STORE_WAIT = Duration.ofMinutes(10);
-static final Duration OUTAGE_MAX = Duration.ofSeconds(90);
-static final int MAX_BYTES = 1 << 20;
+    static final Duration MAX_AGE = Duration.ofHours(1);
+    static final Duration STORE_WAIT = Duration.ofMinutes(10);
+    static final Duration OUTAGE_MAX = Duration.ofSeconds(90);
+    static final int MAX_BYTES = 1 << 20;
 
-final StoreContext context;
-final Map<String, Sqlite> connections = new TreeMap<>();
-final Map<String, MessageDatabase> databases = new TreeMap<>();
-private final Map<String, TopicStore> stores = new TreeMap<>();
-private final Queue<Runnable> tasks = new ArrayDeque<>();
-private final Path directory;
-private long millis = 1_000_000;
+    final StoreContext context;
+    final Map<String, Sqlite> connections = new TreeMap<>();
+    final Map<String, MessageDatabase> databases = new TreeMap<>();
+    private final Map<String, TopicStore> stores = new TreeMap<>();
+    private final Queue<Runnable> tasks = new ArrayDeque<>();
+    private final Path directory;
+    private long millis = 1_000_000;
 
-StoreRig(Path directory) throws Exception {
-this.directory = directory;
-StoreHost host = new StoreHost("self", Optional.of(directory), new DurableSettings(List.of("orders.>"), MAX_AGE, MAX_BYTES, STORE_WAIT, OUTAGE_MAX), null, tasks::add, tasks::add, () -> millis * 1_000_000, () -> millis);
-context = new StoreContext(host, new StoreCatalog(host, unsaved -> {}), (store, request, response) -> stores.get(store.node()).serve(request, answer -> {
-assertThat(answer.answers(request)).isTrue();
-response.accept(answer);
-}), () -> false, () -> {});
-erase("a");
-erase("b");
-online("a", "b");
-}
+    StoreRig(Path directory) throws Exception {
+        this.directory = directory;
+        StoreHost host = new StoreHost(
+                "self",
+                Optional.of(directory),
+                new DurableSettings(List.of("orders.>"), MAX_AGE, MAX_BYTES, STORE_WAIT, OUTAGE_MAX),
+                null,
+                tasks::add,
+                tasks::add,
+                () -> millis * 1_000_000,
+                () -> millis);
+        context = new StoreContext(
+                host,
+                new StoreCatalog(host, unsaved -> {}),
+                (store, request, response) -> stores.get(store.node()).serve(request, answer -> {
+                    assertThat(answer.answers(request)).isTrue();
+                    response.accept(answer);
+                }),
+                () -> false,
+                () -> {});
+        erase("a");
+        erase("b");
+        online("a", "b");
+    }
 
-void erase(String node) throws Exception {
-if (connections.containsKey(node)) {
-connections.get(node).close();
-}
-Sqlite sql = new Sqlite(Files.createTempFile(directory, "with ?#% " + node, ".db"));
-sql.script("PRAGMA synchronous = OFF");
-connections.put(node, sql);
-databases.put(node, new MessageDatabase(sql, context.host.settings()));
-stores.put(node, new TopicStore(context.host, databases.get(node)));
-}
+    void erase(String node) throws Exception {
+        if (connections.containsKey(node)) {
+            connections.get(node).close();
+        }
+        Sqlite sql = new Sqlite(Files.createTempFile(directory, "with ?#% " + node, ".db"));
+        sql.script("PRAGMA synchronous = OFF");
+        connections.put(node, sql);
+        databases.put(node, new MessageDatabase(sql, context.host.settings()));
+        stores.put(node, new TopicStore(context.host, databases.get(node)));
+    }
 
-void interrupt(String node) {
-stores.get(node).interrupted();
-}
+    void interrupt(String node) {
+        stores.get(node).interrupted();
+    }
 
-private KnownStore known(String node) {
-return new KnownStore(node, stores.get(node).id(), TopicFilter.INTERNAL_PREFIX + node, List.of("orders.>"), MAX_AGE.toMillis(), 0);
-}
+    private KnownStore known(String node) {
+        return new KnownStore(
+                node,
+                stores.get(node).id(),
+                TopicFilter.INTERNAL_PREFIX + node,
+                List.of("orders.>"),
+                MAX_AGE.toMillis(),
+                0);
+    }
 
-void online(String... nodes) {
-context.catalog.online(Stream.of(nodes).map(this::known).toList());
-context.storesChanged();
-}
+    void online(String... nodes) {
+        context.catalog.online(Stream.of(nodes).map(this::known).toList());
+        context.storesChanged();
+    }
 
-static StreamKey stream(int number) {
-return new StreamKey("orders.eu", new PublisherId("p", 1, number));
-}
+    static StreamKey stream(int number) {
+        return new StreamKey("orders.eu", new PublisherId("p", 1, number));
+    }
 
-static Chunk chunk(long first, long last) {
-return chunk(first, last, 0);
-}
+    static Chunk chunk(long first, long last) {
+        return chunk(first, last, 0);
+    }
 
-/** The publication time of each message is its number. */
-static Chunk chunk(long first, long last, int bodyBytes) {
-ByteBuffer bytes = ByteBuffer.allocate((int) (last - first + 1) * (MessageFormat.HEADER_BYTES + bodyBytes));
-LongStream.rangeClosed(first, last).forEach(number -> bytes.putInt(bodyBytes).putLong(number).put(new byte[bodyBytes]));
-return new Chunk(first, last, last, 0, bytes.array());
-}
+    /** The publication time of each message is its number. */
+    static Chunk chunk(long first, long last, int bodyBytes) {
+        ByteBuffer bytes = ByteBuffer.allocate((int) (last - first + 1) * (MessageFormat.HEADER_BYTES + bodyBytes));
+        LongStream.rangeClosed(first, last)
+                .forEach(number -> bytes.putInt(bodyBytes).putLong(number).put(new byte[bodyBytes]));
+        return new Chunk(first, last, last, 0, bytes.array());
+    }
 
-void store(String node, int stream, Chunk chunk) {
-write(node, List.of(StoreUpdate.received(stream(stream), chunk)));
-}
+    void store(String node, int stream, Chunk chunk) {
+        write(node, List.of(StoreUpdate.received(stream(stream), chunk)));
+    }
 
-void write(String node, List<StoreUpdate> updates) {
-stores.get(node).write(updates, synced -> {});
-run();
-}
+    void write(String node, List<StoreUpdate> updates) {
+        stores.get(node).write(updates, synced -> {});
+        run();
+    }
 
-void repair(String node, String peer) {
-StoreRepair repair = new StoreRepair(context.host, stores.get(node), context.client, known(peer));
-repair.tick();
-pass(Duration.ofSeconds(1));
-repair.tick();
-run();
-}
+    void repair(String node, String peer) {
+        StoreRepair repair = new StoreRepair(context.host, stores.get(node), context.client, known(peer));
+        repair.tick();
+        pass(Duration.ofSeconds(1));
+        repair.tick();
+        run();
+    }
 
-void pass(Duration time) {
-run();
-millis += time.toMillis();
-stores.values().forEach(TopicStore::tick);
-run();
-context.tick();
-run();
-}
+    void pass(Duration time) {
+        run();
+        millis += time.toMillis();
+        stores.values().forEach(TopicStore::tick);
+        run();
+        context.tick();
+        run();
+    }
 
-void run() {
-run(Integer.MAX_VALUE);
-}
+    void run() {
+        run(Integer.MAX_VALUE);
+    }
 
-void run(int steps) {
-for (int i = 0; i < steps && !tasks.isEmpty(); i++) {
-tasks.remove().run();
-}
-}
+    void run(int steps) {
+        for (int i = 0; i < steps && !tasks.isEmpty(); i++) {
+            tasks.remove().run();
+        }
+    }
 
-@Override
-public void close() throws SQLException {
-for (Sqlite sql : connections.values()) {
-sql.close();
-}
-}
+    @Override
+    public void close() throws SQLException {
+        for (Sqlite sql : connections.values()) {
+            sql.close();
+        }
+    }
 }

@@ -33,7 +33,8 @@ public final class FakeGroup implements GroupContext {
             new AtomicInteger(),
             (group, event) -> {},
             reason -> {},
-            false, false,
+            false,
+            false,
             System::nanoTime,
             () -> false);
     private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>();

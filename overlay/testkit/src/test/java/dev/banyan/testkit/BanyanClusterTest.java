@@ -1,22 +1,20 @@
 package dev.banyan.testkit;
 
-import dev.banyan.overlay.Ack;
-import dev.banyan.overlay.BlockingPublisher;
-import dev.banyan.overlay.SubscribeOptions;
-import dev.banyan.overlay.Delivery;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.overlay.AckRequirement;
-import dev.banyan.overlay.ListenOptions;
-import dev.banyan.overlay.PublisherOptions;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.BlockingPublisher;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayEvent;
+import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TransferResult;
 import java.io.IOException;
@@ -27,6 +25,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
@@ -174,10 +174,15 @@ class BanyanClusterTest {
     void aFrozenSubscriberGetsWhatWasPublishedMeanwhileWithoutAGap(String frozen) {
         try (BanyanCluster cluster = cluster("a", "b").withEdgeNodes("edge").start()) {
             List<Delivery<String>> seen = new CopyOnWriteArrayList<>();
-            cluster.group(frozen).topic("news", TopicCodec.text()).listen(SubscribeOptions.latest(), seen::add).waitUntilReady(PATIENCE);
+            cluster.group(frozen)
+                    .topic("news", TopicCodec.text())
+                    .listen(SubscribeOptions.latest(), seen::add)
+                    .waitUntilReady(PATIENCE);
             cluster.freeze(frozen);
             cluster.awaitConvergence();
-            try (BlockingPublisher<String> publisher = cluster.group("b").topic("news", TopicCodec.text()).blockingPublisher(PublisherOptions.defaults().withAck(Ack.ALL))) {
+            try (BlockingPublisher<String> publisher = cluster.group("b")
+                    .topic("news", TopicCodec.text())
+                    .blockingPublisher(PublisherOptions.defaults().withAck(Ack.ALL))) {
                 publisher.publishAndWait("meanwhile");
             }
 
@@ -238,18 +243,25 @@ class BanyanClusterTest {
         }
     }
 
-@Test
-@Tag("long")
-void aDurableTopicSurvivesAKill() {
-try (BanyanCluster cluster = cluster("a").withSettings((name, settings) -> settings.with("banyan.topic.durable", List.of("orders"))).start()) {
-cluster.group("a").topic("orders", TopicCodec.text()).blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1)).publishAndWait("kept");
-cluster.kill("a");
-cluster.start("a");
+    @Test
+    @Tag("long")
+    void aDurableTopicSurvivesAKill() {
+        try (BanyanCluster cluster = cluster("a")
+                .withSettings((name, settings) -> settings.with("banyan.topic.durable", List.of("orders")))
+                .start()) {
+            cluster.group("a")
+                    .topic("orders", TopicCodec.text())
+                    .blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1))
+                    .publishAndWait("kept");
+            cluster.kill("a");
+            cluster.start("a");
 
-CompletableFuture<String> last = new CompletableFuture<>();
-cluster.group("a").topic("orders", TopicCodec.text()).onMessage(ListenOptions.last(), message -> last.complete(message.value()));
+            CompletableFuture<String> last = new CompletableFuture<>();
+            cluster.group("a")
+                    .topic("orders", TopicCodec.text())
+                    .onMessage(ListenOptions.last(), message -> last.complete(message.value()));
 
-assertThat(last).succeedsWithin(PATIENCE).isEqualTo("kept");
-}
-}
+            assertThat(last).succeedsWithin(PATIENCE).isEqualTo("kept");
+        }
+    }
 }

@@ -1,21 +1,16 @@
 package dev.banyan.server.admin;
 
-import java.time.Instant;
-import java.time.Duration;
-import dev.banyan.overlay.Publisher;
-import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.AckRequirement;
-import dev.banyan.overlay.TopicDelivery;
-import dev.banyan.overlay.topic.TopicSettings;
-import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.NodeRole;
+import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.Receipt;
@@ -23,9 +18,11 @@ import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.StateTable;
-import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -41,6 +38,8 @@ import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.WhyReport;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -154,20 +153,20 @@ public interface AdminBackend {
      */
     Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options);
 
-/** As {@link #subscribe}, for all topics that match a pattern. */
-Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options);
+    /** As {@link #subscribe}, for all topics that match a pattern. */
+    Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options);
 
-/** Returns how long the messages of a closed publisher are retained. */
-Duration topicRetention();
+    /** Returns how long the messages of a closed publisher are retained. */
+    Duration topicRetention();
 
-/** Returns when this node's subscriptions were last interrupted, since the first call; {@link Instant#EPOCH} for never. */
-Instant lastTopicInterruption();
+    /** Returns when this node's subscriptions were last interrupted, since the first call; {@link Instant#EPOCH} for never. */
+    Instant lastTopicInterruption();
 
-/** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
-Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement);
+    /** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
+    Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement);
 
-/** Returns the settings of this node's publishers and subscriptions. */
-TopicSettings topicSettings();
+    /** Returns the settings of this node's publishers and subscriptions. */
+    TopicSettings topicSettings();
 
     /**
      * Returns a flow that opens a publisher on each materialization and emits acknowledgements in order; see {@link
@@ -180,11 +179,11 @@ TopicSettings topicSettings();
     /** Returns the known topics, sorted by name. */
     CompletionStage<List<TopicReport>> topics();
 
-/** Returns the stores and the durable subscribers of the group. */
-CompletionStage<DurableReport> durableTopics();
+    /** Returns the stores and the durable subscribers of the group. */
+    CompletionStage<DurableReport> durableTopics();
 
-/** Deletes a durable name of this node, and returns whether it existed. */
-CompletionStage<Boolean> deleteDurableName(String name);
+    /** Deletes a durable name of this node, and returns whether it existed. */
+    CompletionStage<Boolean> deleteDurableName(String name);
 
     /** Returns the maximum size of a published message. */
     int messageBytesMax();

@@ -1,9 +1,9 @@
 package dev.banyan.server.admin;
 
 import com.typesafe.config.ConfigFactory;
-import java.util.List;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -24,7 +24,9 @@ public record AdminSettings(
         int requestLimitBytes,
         Duration requestTimeout,
         int streamLimit,
-        Optional<AdminToken> readToken, int subscriberLimit, List<TopicToken> topicTokens) {
+        Optional<AdminToken> readToken,
+        int subscriberLimit,
+        List<TopicToken> topicTokens) {
     /** Upper bound of {@code stream-limit}. Each stream occupies a connection, and other requests need some too. */
     public static final int STREAM_LIMIT_MAX = 48;
 
@@ -37,11 +39,25 @@ public record AdminSettings(
     }
 
     /** Creates settings without topic tokens, and with the default limit on subscribers. */
-public AdminSettings(String host, int port, int requestLimitBytes, Duration requestTimeout, int streamLimit, Optional<AdminToken> readToken) {
-this(host, port, requestLimitBytes, requestTimeout, streamLimit, readToken, ConfigFactory.defaultReference().getInt("banyan.admin.subscriber-limit"), List.of());
-}
+    public AdminSettings(
+            String host,
+            int port,
+            int requestLimitBytes,
+            Duration requestTimeout,
+            int streamLimit,
+            Optional<AdminToken> readToken) {
+        this(
+                host,
+                port,
+                requestLimitBytes,
+                requestTimeout,
+                streamLimit,
+                readToken,
+                ConfigFactory.defaultReference().getInt("banyan.admin.subscriber-limit"),
+                List.of());
+    }
 
-/** Reads and checks the section {@code banyan.admin}. */
+    /** Reads and checks the section {@code banyan.admin}. */
     public static AdminSettings from(Section section) {
         return new AdminSettings(
                 section.text("host"),
@@ -49,11 +65,14 @@ this(host, port, requestLimitBytes, requestTimeout, streamLimit, readToken, Conf
                 (int) section.bytesBetween(KIB, 16 * MIB, "request-limit", 64 * KIB),
                 section.positiveDuration("request-timeout"),
                 section.intBetween(1, STREAM_LIMIT_MAX, "stream-limit"),
-                ReadTokenFile.read(section, "read-token-file"), section.intBetween(1, 100_000, "subscriber-limit"), TopicTokensFile.read(section, "topic-tokens-file"));
+                ReadTokenFile.read(section, "read-token-file"),
+                section.intBetween(1, 100_000, "subscriber-limit"),
+                TopicTokensFile.read(section, "topic-tokens-file"));
     }
 
     /** Returns a copy with another port. A node keeps its bound port when it replaces its ActorSystem. */
     public AdminSettings withPort(int other) {
-        return new AdminSettings(host, other, requestLimitBytes, requestTimeout, streamLimit, readToken, subscriberLimit, topicTokens);
+        return new AdminSettings(
+                host, other, requestLimitBytes, requestTimeout, streamLimit, readToken, subscriberLimit, topicTokens);
     }
 }

@@ -39,16 +39,16 @@ public final class AdminToken {
     }
 
     @Override
-public boolean equals(Object other) {
-return other instanceof AdminToken token && matches(token.digits);
-}
+    public boolean equals(Object other) {
+        return other instanceof AdminToken token && matches(token.digits);
+    }
 
-@Override
-public int hashCode() {
-return digits.hashCode();
-}
+    @Override
+    public int hashCode() {
+        return digits.hashCode();
+    }
 
-/** Omits the secret, to keep it out of logs. */
+    /** Omits the secret, to keep it out of logs. */
     @Override
     public String toString() {
         return "an admin token";

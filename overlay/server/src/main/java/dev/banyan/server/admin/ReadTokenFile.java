@@ -56,10 +56,10 @@ final class ReadTokenFile {
     }
 
     static boolean isUsable(String token) {
-return FORM.matcher(token).matches() && token.length() >= LENGTH_MIN;
-}
+        return FORM.matcher(token).matches() && token.length() >= LENGTH_MIN;
+    }
 
-private static String why(Path file, IOException e) {
+    private static String why(Path file, IOException e) {
         if (e instanceof NoSuchFileException) {
             return file.toAbsolutePath() + " does not exist; create it, for example with 'openssl rand -hex 32'";
         }

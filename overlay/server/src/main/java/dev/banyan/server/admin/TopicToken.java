@@ -1,7 +1,8 @@
 package dev.banyan.server.admin;
 
-import java.util.List;
 import dev.banyan.overlay.live.core.TopicFilter;
+import java.util.List;
+
 /**
  * A token that allows an application only to publish and subscribe.
  *
@@ -10,25 +11,28 @@ import dev.banyan.overlay.live.core.TopicFilter;
  * @param subscribe the topics that it may read
  * @param mayBlock whether its subscriptions may make publishers wait
  */
-public record TopicToken(String name, AdminToken secret, List<TopicFilter> publish, List<TopicFilter> subscribe, boolean mayBlock) {
-public TopicToken {
-publish = List.copyOf(publish);
-subscribe = List.copyOf(subscribe);
-}
+public record TopicToken(
+        String name, AdminToken secret, List<TopicFilter> publish, List<TopicFilter> subscribe, boolean mayBlock) {
+    public TopicToken {
+        publish = List.copyOf(publish);
+        subscribe = List.copyOf(subscribe);
+    }
 
-/** Returns whether the token may publish to a topic. */
-public boolean mayPublish(String topic) {
-return publish.stream().anyMatch(allowed -> allowed.matches(topic));
-}
+    /** Returns whether the token may publish to a topic. */
+    public boolean mayPublish(String topic) {
+        return publish.stream().anyMatch(allowed -> allowed.matches(topic));
+    }
 
-/** Returns whether the token may subscribe to a topic. */
-public boolean maySubscribe(String topic) {
-return subscribe.stream().anyMatch(allowed -> allowed.matches(topic));
-}
+    /** Returns whether the token may subscribe to a topic. */
+    public boolean maySubscribe(String topic) {
+        return subscribe.stream().anyMatch(allowed -> allowed.matches(topic));
+    }
 
-/** Returns whether one of the token's patterns matches every topic that this pattern does. */
-public boolean maySubscribe(TopicFilter pattern) {
-// Read as a name, a wildcard is matched only by a wildcard. That leaves '>', which '*' must not match.
-return subscribe.stream().anyMatch(allowed -> allowed.matches(pattern.text()) && (allowed.text().endsWith(">") || !pattern.text().endsWith(">")));
-}
+    /** Returns whether one of the token's patterns matches every topic that this pattern does. */
+    public boolean maySubscribe(TopicFilter pattern) {
+        // Read as a name, a wildcard is matched only by a wildcard. That leaves '>', which '*' must not match.
+        return subscribe.stream()
+                .anyMatch(allowed -> allowed.matches(pattern.text())
+                        && (allowed.text().endsWith(">") || !pattern.text().endsWith(">")));
+    }
 }

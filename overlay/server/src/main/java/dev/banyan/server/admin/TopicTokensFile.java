@@ -1,81 +1,101 @@
 package dev.banyan.server.admin;
 
-import java.util.Optional;
-import com.typesafe.config.ConfigFactory;
-import java.io.IOException;
-import java.util.ArrayList;
-import dev.banyan.overlay.live.core.TopicFilter;
-import java.util.Set;
-import java.util.List;
-import com.typesafe.config.ConfigException;
-import java.util.regex.Pattern;
-import dev.banyan.tree.config.Section;
-import java.nio.file.Path;
-import java.util.TreeSet;
 import com.typesafe.config.Config;
-import java.util.HashSet;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
 /** Reads the file of topic tokens. Error messages never quote a token. */
 final class TopicTokensFile {
-private static final int TOKENS_MAX = 1024;
-private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
-private static final Set<String> KEYS = Set.of("token", "publish", "subscribe", "may-block");
-private static final String FORM = "must name a file with entries such as shop { token = \"...\", publish = [\"orders.>\"], subscribe = [\"prices.*\"] }; ";
+    private static final int TOKENS_MAX = 1024;
+    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
+    private static final Set<String> KEYS = Set.of("token", "publish", "subscribe", "may-block");
+    private static final String FORM =
+            "must name a file with entries such as shop { token = \"...\", publish = [\"orders.>\"], subscribe = [\"prices.*\"] }; ";
 
-private TopicTokensFile() {}
+    private TopicTokensFile() {}
 
-/**
- * Reads the file that a setting names; empty if it names none.
- *
- * @throws ConfigException if the file is unreadable or invalid
- */
-static List<TopicToken> read(Section section, String key) {
-Optional<Path> file = section.optionalPath(key);
-if (file.isEmpty()) {
-return List.of();
-}
-try {
-return tokens(ConfigFactory.parseString(Files.readString(file.get())).resolve());
-} catch (IOException e) {
-throw section.unavailable(key, FORM + file.get() + " cannot be read: " + e);
-} catch (ConfigException e) {
-throw section.bad(key, FORM + file.get() + " is malformed" + (e.origin() == null ? "" : " in line " + e.origin().lineNumber()));
-} catch (IllegalArgumentException e) {
-throw section.bad(key, FORM + "in " + file.get() + ", " + e.getMessage());
-}
-}
+    /**
+     * Reads the file that a setting names; empty if it names none.
+     *
+     * @throws ConfigException if the file is unreadable or invalid
+     */
+    static List<TopicToken> read(Section section, String key) {
+        Optional<Path> file = section.optionalPath(key);
+        if (file.isEmpty()) {
+            return List.of();
+        }
+        try {
+            return tokens(
+                    ConfigFactory.parseString(Files.readString(file.get())).resolve());
+        } catch (IOException e) {
+            throw section.unavailable(key, FORM + file.get() + " cannot be read: " + e);
+        } catch (ConfigException e) {
+            throw section.bad(
+                    key,
+                    FORM + file.get() + " is malformed"
+                            + (e.origin() == null
+                                    ? ""
+                                    : " in line " + e.origin().lineNumber()));
+        } catch (IllegalArgumentException e) {
+            throw section.bad(key, FORM + "in " + file.get() + ", " + e.getMessage());
+        }
+    }
 
-private static List<TopicToken> tokens(Config file) {
-require(file.root().size() <= TOKENS_MAX, "there are more than " + TOKENS_MAX + " entries");
-List<TopicToken> tokens = new ArrayList<>();
-Set<String> secrets = new HashSet<>();
-for (String name : new TreeSet<>(file.root().keySet())) {
-require(NAME.matcher(name).matches(), "a name does not consist of 1 to 32 letters, digits, '_' or '-'");
-Config entry = file.getConfig(name);
-require(KEYS.containsAll(entry.root().keySet()), name + " has an unknown key");
-String secret = entry.hasPath("token") ? entry.getString("token") : "";
-require(ReadTokenFile.isUsable(secret), name + " needs a token of at least " + ReadTokenFile.LENGTH_MIN + " letters, digits or -._~+/; generate one with 'openssl rand -hex 32'");
-require(secrets.add(secret), name + " has the same token as another entry");
-tokens.add(new TopicToken(name, AdminToken.of(secret), patterns(entry, "publish"), patterns(entry, "subscribe"), entry.hasPath("may-block") && entry.getBoolean("may-block")));
-}
-return List.copyOf(tokens);
-}
+    private static List<TopicToken> tokens(Config file) {
+        require(file.root().size() <= TOKENS_MAX, "there are more than " + TOKENS_MAX + " entries");
+        List<TopicToken> tokens = new ArrayList<>();
+        Set<String> secrets = new HashSet<>();
+        for (String name : new TreeSet<>(file.root().keySet())) {
+            require(NAME.matcher(name).matches(), "a name does not consist of 1 to 32 letters, digits, '_' or '-'");
+            Config entry = file.getConfig(name);
+            require(KEYS.containsAll(entry.root().keySet()), name + " has an unknown key");
+            String secret = entry.hasPath("token") ? entry.getString("token") : "";
+            require(
+                    ReadTokenFile.isUsable(secret),
+                    name + " needs a token of at least " + ReadTokenFile.LENGTH_MIN
+                            + " letters, digits or -._~+/; generate one with 'openssl rand -hex 32'");
+            require(secrets.add(secret), name + " has the same token as another entry");
+            tokens.add(new TopicToken(
+                    name,
+                    AdminToken.of(secret),
+                    patterns(entry, "publish"),
+                    patterns(entry, "subscribe"),
+                    entry.hasPath("may-block") && entry.getBoolean("may-block")));
+        }
+        return List.copyOf(tokens);
+    }
 
-private static List<TopicFilter> patterns(Config entry, String key) {
-return entry.hasPath(key) ? entry.getStringList(key).stream().map(TopicTokensFile::pattern).toList() : List.of();
-}
+    private static List<TopicFilter> patterns(Config entry, String key) {
+        return entry.hasPath(key)
+                ? entry.getStringList(key).stream()
+                        .map(TopicTokensFile::pattern)
+                        .toList()
+                : List.of();
+    }
 
-private static TopicFilter pattern(String text) {
-try {
-return new TopicFilter(text);
-} catch (IllegalArgumentException e) {
-throw new IllegalArgumentException("the pattern '" + text + "' is invalid: " + e.getMessage(), e);
-}
-}
+    private static TopicFilter pattern(String text) {
+        try {
+            return new TopicFilter(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("the pattern '" + text + "' is invalid: " + e.getMessage(), e);
+        }
+    }
 
-private static void require(boolean condition, String problem) {
-if (!condition) {
-throw new IllegalArgumentException(problem);
-}
-}
+    private static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new IllegalArgumentException(problem);
+        }
+    }
 }

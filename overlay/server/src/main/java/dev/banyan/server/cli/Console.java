@@ -1,9 +1,8 @@
 package dev.banyan.server.cli;
 
-import java.util.function.LongSupplier;
-import java.io.FileInputStream;
 import dev.banyan.server.cli.text.Format;
 import java.io.FileDescriptor;
+import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,6 +17,7 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongFunction;
+import java.util.function.LongSupplier;
 import picocli.CommandLine.Help.Ansi;
 
 /**
@@ -39,7 +39,7 @@ public final class Console {
     private final PrintStream err;
     private final Features features;
     private final BooleanSupplier outIsPipe;
-private final LongSupplier unreadBytes;
+    private final LongSupplier unreadBytes;
     private volatile boolean progressShown;
 
     /**
@@ -77,8 +77,13 @@ private final LongSupplier unreadBytes;
         this(out, err, features, () -> false, () -> 0);
     }
 
-    private Console(OutputStream out, OutputStream err, Features features, BooleanSupplier outIsPipe, LongSupplier unreadBytes) {
-this.unreadBytes = unreadBytes;
+    private Console(
+            OutputStream out,
+            OutputStream err,
+            Features features,
+            BooleanSupplier outIsPipe,
+            LongSupplier unreadBytes) {
+        this.unreadBytes = unreadBytes;
         this.out = new PrintStream(out, true, features.charset());
         this.err = new PrintStream(err, true, features.charset());
         this.features = features;
@@ -87,37 +92,38 @@ this.unreadBytes = unreadBytes;
 
     /** The console of this process. */
     public static Console ofProcess() {
-FileInputStream stdout = new FileInputStream(FileDescriptor.out);
+        FileInputStream stdout = new FileInputStream(FileDescriptor.out);
         return new Console(
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
                 Features.of(System.getProperties(), System.getenv()),
-                () -> stdoutType() == PIPE || stdoutType() == SOCKET, () -> unreadBytes(stdout));
+                () -> stdoutType() == PIPE || stdoutType() == SOCKET,
+                () -> unreadBytes(stdout));
     }
 
     private static int stdoutType() {
-try {
-return (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
-} catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
-return 0;
-}
-}
+        try {
+            return (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & FILE_TYPE;
+        } catch (IOException | UnsupportedOperationException | IllegalArgumentException unknown) {
+            return 0;
+        }
+    }
 
-/** Linux reports the content of a pipe at both of its ends. */
-private static long unreadBytes(FileInputStream stdout) {
-try {
-return stdoutType() == PIPE ? stdout.available() : 0;
-} catch (IOException unknown) {
-return 0;
-}
-}
+    /** Linux reports the content of a pipe at both of its ends. */
+    private static long unreadBytes(FileInputStream stdout) {
+        try {
+            return stdoutType() == PIPE ? stdout.available() : 0;
+        } catch (IOException unknown) {
+            return 0;
+        }
+    }
 
-/** Returns the number of bytes that the reader of stdout has not read; 0 unless it is a pipe whose content the system reports. */
-public long unreadBytes() {
-return unreadBytes.getAsLong();
-}
+    /** Returns the number of bytes that the reader of stdout has not read; 0 unless it is a pipe whose content the system reports. */
+    public long unreadBytes() {
+        return unreadBytes.getAsLong();
+    }
 
-/** Returns whether stdout is a terminal. */
+    /** Returns whether stdout is a terminal. */
     public boolean outIsTerminal() {
         return features.outTerminal();
     }

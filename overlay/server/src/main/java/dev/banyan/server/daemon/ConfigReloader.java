@@ -1,7 +1,5 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.server.admin.routes.TopicTokens;
-import dev.banyan.server.admin.TopicToken;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigRenderOptions;
@@ -14,8 +12,10 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.security.CertificateWatch;
+import dev.banyan.server.admin.TopicToken;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.ReloadReport.Change;
+import dev.banyan.server.admin.routes.TopicTokens;
 import dev.banyan.tree.config.Section;
 import java.util.List;
 import java.util.Objects;
@@ -38,20 +38,25 @@ final class ConfigReloader {
     private static final String CROSS_SITE = "bulk.cross-site-limit";
     private static final String LOG_LEVEL = "log-level";
     private static final String TOPIC_TOKENS = "admin.topic-tokens-file";
-private static final String LABELS = "labels.";
+    private static final String LABELS = "labels.";
     private static final Set<String> CERTIFICATES =
             Set.of("security.certificate", "security.key", "security.trusted", "security.tls-library");
 
     private final OverlayNode node;
     private final GroupMember group;
     private final NodeProcess process;
-private final TopicTokens topicTokens;
+    private final TopicTokens topicTokens;
     /** The values in effect, by key below {@code banyan}. */
     private final SortedMap<String, ConfigValue> current;
 
     /** @param settings those that the node was started with */
-    ConfigReloader(OverlayNode node, GroupMember group, NodeProcess process, OverlaySettings settings, TopicTokens topicTokens) {
-this.topicTokens = topicTokens;
+    ConfigReloader(
+            OverlayNode node,
+            GroupMember group,
+            NodeProcess process,
+            OverlaySettings settings,
+            TopicTokens topicTokens) {
+        this.topicTokens = topicTokens;
         this.node = node;
         this.group = group;
         this.process = process;
@@ -77,12 +82,12 @@ this.topicTokens = topicTokens;
     synchronized ReloadReport reload() {
         OverlaySettings reloaded;
         NodeSettings parsed;
-List<TopicToken> tokens;
+        List<TopicToken> tokens;
         Optional<CertificateWatch> certificates;
         try {
             reloaded = process.settings();
             ServerSettings.validate(reloaded);
-tokens = ServerSettings.from(reloaded).admin().topicTokens();
+            tokens = ServerSettings.from(reloaded).admin().topicTokens();
             Config config = reloaded.config();
             parsed = NodeSettings.of(config);
             certificates = parsed.security().credentials().isPresent() ? node.certificates() : Optional.empty();
@@ -99,7 +104,8 @@ tokens = ServerSettings.from(reloaded).admin().topicTokens();
                 .filter(key -> !Objects.equals(current.get(key), next.get(key)))
                 .forEach(key -> (isLive(key, certificates.isPresent()) ? live : needRestart).add(key));
         ReloadReport report = new ReloadReport(
-                Stream.concat(changes(live, next).stream(), topicTokens.replace(tokens).stream()).toList(),
+                Stream.concat(changes(live, next).stream(), topicTokens.replace(tokens).stream())
+                        .toList(),
                 changes(needRestart, next),
                 certificates.flatMap(reloadedWatch -> node.certificateStatus()).orElse(null));
         current.keySet().removeAll(live);
@@ -128,7 +134,8 @@ tokens = ServerSettings.from(reloaded).admin().topicTokens();
                 || key.equals(DOWN)
                 || key.equals(SOURCE)
                 || key.equals(CROSS_SITE)
-                || key.equals(LOG_LEVEL) || key.equals(TOPIC_TOKENS)
+                || key.equals(LOG_LEVEL)
+                || key.equals(TOPIC_TOKENS)
                 || key.startsWith(LABELS)
                 || (encrypted && CERTIFICATES.contains(key));
     }

@@ -1,22 +1,18 @@
 package dev.banyan.server.daemon;
 
-import java.time.Duration;
-import dev.banyan.overlay.topic.TopicSettings;
-import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.AckRequirement;
-import dev.banyan.overlay.TopicDelivery;
-import dev.banyan.overlay.ListenOptions;
-import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.Receipt;
@@ -24,10 +20,10 @@ import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.StateTable;
-import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -35,8 +31,10 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.records.RecordCodec;
 import dev.banyan.overlay.records.core.DurableRecord;
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.EdgeResetReport;
@@ -56,6 +54,7 @@ import dev.banyan.server.admin.json.WhyReport;
 import dev.banyan.tree.protocol.NodeId;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -421,41 +420,49 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
-return group.topics(pattern, TopicCodec.bytes()).subscribe(options);
-}
+        return group.topics(pattern, TopicCodec.bytes()).subscribe(options);
+    }
 
-@Override
-public Duration topicRetention() {
-return node.settings().group().live().retain();
-}
+    @Override
+    public Duration topicRetention() {
+        return node.settings().group().live().retain();
+    }
 
-@Override
-public Instant lastTopicInterruption() {
-return group.lastTopicInterruption();
-}
+    @Override
+    public Instant lastTopicInterruption() {
+        return group.lastTopicInterruption();
+    }
 
-@Override
-public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
-return group.topic(topic, TopicCodec.bytes()).publisher(options, requirement);
-}
+    @Override
+    public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
+        return group.topic(topic, TopicCodec.bytes()).publisher(options, requirement);
+    }
 
-@Override
-public TopicSettings topicSettings() {
-return node.settings().group().topic();
-}
+    @Override
+    public TopicSettings topicSettings() {
+        return node.settings().group().topic();
+    }
 
-@Override
-public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
+    @Override
+    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
         Topic<byte[]> open = group.topic(topic, TopicCodec.bytes());
-        return Flow.<byte[], Receipt, NotUsed>fromMaterializer((materializer, attributes) -> published(open, options, requirement))
+        return Flow.<byte[], Receipt, NotUsed>fromMaterializer(
+                        (materializer, attributes) -> published(open, options, requirement))
                 .mapMaterializedValue(opened -> NotUsed.getInstance());
     }
 
-    private Flow<byte[], Receipt, NotUsed> published(Topic<byte[]> topic, PublisherOptions options, AckRequirement requirement) {
+    private Flow<byte[], Receipt, NotUsed> published(
+            Topic<byte[]> topic, PublisherOptions options, AckRequirement requirement) {
         try {
             Publisher<byte[]> publisher = topic.publisher(options, requirement);
-CompletionStage<?> subscribed = publisher.awaitSubscribers(requirement.minMembers(), options.timeout().orElse(topicSettings().receiptTimeout()));
-return requirement.minMembers() == 0 ? publisher.flow() : Flow.<byte[]>create().mapAsync(1, value -> subscribed.thenApply(done -> value)).via(publisher.flow());
+            CompletionStage<?> subscribed = publisher.awaitSubscribers(
+                    requirement.minMembers(),
+                    options.timeout().orElse(topicSettings().receiptTimeout()));
+            return requirement.minMembers() == 0
+                    ? publisher.flow()
+                    : Flow.<byte[]>create()
+                            .mapAsync(1, value -> subscribed.thenApply(done -> value))
+                            .via(publisher.flow());
         } catch (OverlayException e) {
             return Flow.fromSinkAndSource(Sink.cancelled(), Source.failed(e));
         }
@@ -463,16 +470,16 @@ return requirement.minMembers() == 0 ? publisher.flow() : Flow.<byte[]>create().
 
     @Override
     public CompletionStage<DurableReport> durableTopics() {
-return group.durableTopics().report(group.memberNames());
-}
+        return group.durableTopics().report(group.memberNames());
+    }
 
-@Override
-public CompletionStage<Boolean> deleteDurableName(String name) {
-return group.deleteDurableName(name);
-}
+    @Override
+    public CompletionStage<Boolean> deleteDurableName(String name) {
+        return group.deleteDurableName(name);
+    }
 
-@Override
-public CompletionStage<List<TopicReport>> topics() {
+    @Override
+    public CompletionStage<List<TopicReport>> topics() {
         return group.topics()
                 .thenApply(topics -> topics.stream()
                         .map(t -> new TopicReport(

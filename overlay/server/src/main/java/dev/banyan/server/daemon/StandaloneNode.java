@@ -1,7 +1,5 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.server.admin.routes.TopicGateway;
-import dev.banyan.server.admin.routes.TopicTokens;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -20,6 +18,8 @@ import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.admin.routes.MetricsServer;
+import dev.banyan.server.admin.routes.TopicGateway;
+import dev.banyan.server.admin.routes.TopicTokens;
 import dev.banyan.server.issuer.IssuerService;
 import dev.banyan.server.issuer.IssuerSettings;
 import dev.banyan.server.mirror.MirrorServer;
@@ -56,7 +56,7 @@ public final class StandaloneNode implements AutoCloseable {
     private final AdminToken token;
     private final ConsoleSessions consoles = new ConsoleSessions();
     private final NodeAdmin backend;
-private final TopicGateway topics;
+    private final TopicGateway topics;
     private @Nullable AdminServer admin;
     private @Nullable MirrorServer mirror;
     private Optional<MetricsServer> metrics = Optional.empty();
@@ -71,7 +71,7 @@ private final TopicGateway topics;
         this.files = new AdminFiles(node.settings().stateDirectory().orElseThrow());
         this.token = files.newToken();
         TopicTokens topicTokens = new TopicTokens(admin.topicTokens());
-ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
+        ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
         this.backend = new NodeAdmin(node, group, () -> {
             ReloadReport report = reloader.reload();
             startIssuer(
@@ -81,7 +81,7 @@ ConfigReloader reloader = new ConfigReloader(node, group, process, settings, top
             return report;
         });
         this.topics = new TopicGateway(backend, topicTokens);
-this.ended = node.ended();
+        this.ended = node.ended();
     }
 
     /**

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.coordinator.GroupView;
@@ -25,6 +24,7 @@ import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.StateSettings;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.attach.AttachMessage;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.protocol.Candidate;
 import dev.banyan.tree.protocol.Effect;

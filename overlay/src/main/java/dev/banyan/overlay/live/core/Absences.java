@@ -1,13 +1,14 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.LinkedHashSet;
-import java.util.TreeSet;
-import java.util.List;
 import dev.banyan.tree.protocol.NodeId;
-import java.util.Optional;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Members that are cut off from the tree, and may publish or miss messages meanwhile. The root tracks them; other nodes pass on what
  * they know. Subscriptions are interrupted if such a member does not return, or returns after streams have been forgotten.
@@ -206,7 +207,9 @@ final class Absences {
                 Math.min(known.sinceNanos(), absence.sinceNanos()),
                 Math.max(known.forgottenNanos(), absence.forgottenNanos()),
                 state.nowNanos);
-        if (absent.size() >= state.settings.rosterLimit() && !absent.containsKey(member) && !member.equals(state.self)) {
+        if (absent.size() >= state.settings.rosterLimit()
+                && !absent.containsKey(member)
+                && !member.equals(state.self)) {
             lostHere();
             return;
         }
@@ -222,7 +225,8 @@ final class Absences {
         if (parent != null && !state.root) {
             state.send(
                     parent,
-                    new RecoveryMessage.Absent(member, state.age(absence.sinceNanos()), state.age(absence.forgottenNanos())));
+                    new RecoveryMessage.Absent(
+                            member, state.age(absence.sinceNanos()), state.age(absence.forgottenNanos())));
         }
     }
 
@@ -235,7 +239,9 @@ final class Absences {
     /** Called before a child's report is applied. */
     void reporting(PeerLink child, LiveFrame.Report report) {
         // A child names itself again when it falls back to this link from a newer one.
-        if (!child.covered || (!report.memberRecords().isEmpty() && report.memberRecords().get(0).node().equals(child.peer))) {
+        if (!child.covered
+                || (!report.memberRecords().isEmpty()
+                        && report.memberRecords().get(0).node().equals(child.peer))) {
             child.covered = true;
             tell(child);
         }
@@ -270,7 +276,9 @@ final class Absences {
         boolean replaced = !known.root().equals(root) && !known.root().equals(state.self);
         long graceNanos = state.settings.orphanGrace().toNanos();
         // Frames that are read right after a pause may have been sent at its start.
-        heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos ? Math.min(former.lastFrameNanos, pauseStartNanos) : former.lastFrameNanos;
+        heardNanos = former.lastFrameNanos < pauseEndNanos + graceNanos
+                ? Math.min(former.lastFrameNanos, pauseStartNanos)
+                : former.lastFrameNanos;
         if (replaced && state.elapsedNanos() - heardNanos > graceNanos) {
             note(state.self, new Absence(heardNanos, LiveState.NEVER, state.nowNanos));
         }
@@ -280,7 +288,9 @@ final class Absences {
     void told(PeerLink from, RecoveryMessage.Dropped message) {
         if (from == state.parent
                 && state.elapsedNanos() - message.ageNanos() >= heardNanos
-                && state.covering(message.topic()).stream().anyMatch(topic -> topic.synced && topic.audience().members() > 0 && !from.synced.contains(topic.name))) {
+                && state.covering(message.topic()).stream()
+                        .anyMatch(topic ->
+                                topic.synced && topic.audience().members() > 0 && !from.synced.contains(topic.name))) {
             interrupt(new RecoveryMessage.Interrupted(Optional.empty(), message.topic(), LiveFrame.Report.HEIGHT_MAX));
         }
     }
@@ -310,7 +320,11 @@ final class Absences {
             state.send(
                     child,
                     new RecoveryMessage.Coverage(
-                            known.root(), known.partial(), known.ended(), known.losses(), state.age(coverageLossNanos)));
+                            known.root(),
+                            known.partial(),
+                            known.ended(),
+                            known.losses(),
+                            state.age(coverageLossNanos)));
         }
     }
 
@@ -358,7 +372,8 @@ final class Absences {
             state.partial = partial;
             if (partial) {
                 partialSinceNanos = state.nowNanos;
-            } else if (state.nowNanos - partialSinceNanos >= state.settings.orphanGrace().toNanos()) {
+            } else if (state.nowNanos - partialSinceNanos
+                    >= state.settings.orphanGrace().toNanos()) {
                 state.catchUpUntilNanos = state.nowNanos + CATCH_UP_NANOS;
             }
             fetches.retryAll();
@@ -407,7 +422,8 @@ final class Absences {
     }
 
     private long deadlineNanos(Absence absence) {
-        return Math.max(absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
+        return Math.max(
+                absence.sinceNanos() - state.pausedNanos + RETURN_TIMEOUT_NANOS, absence.notedNanos() + DELIVERY_NANOS);
     }
 
     private boolean settleIfBack(NodeId member, Absence absence) {
@@ -419,7 +435,8 @@ final class Absences {
         } else if (!member.equals(state.self)
                 && state.archive.forgottenNanos >= Math.max(absence.sinceNanos() - DELIVERY_NANOS, rootSinceNanos)) {
             // An absence is noticed some time after the link has stopped delivering.
-            interrupt(new RecoveryMessage.Interrupted(Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
+            interrupt(new RecoveryMessage.Interrupted(
+                    Optional.of(member), Optional.empty(), LiveFrame.Report.HEIGHT_MAX));
         }
         return true;
     }

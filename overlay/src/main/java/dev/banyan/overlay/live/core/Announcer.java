@@ -1,9 +1,9 @@
 package dev.banyan.overlay.live.core;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Tells neighbours of streams, of what this node has of them, and of floors. Latest values only, so what waits is bounded. */
 final class Announcer {
@@ -74,7 +74,10 @@ final class Announcer {
             state.send(
                     link,
                     new RecoveryMessage.Retained(
-                            stream.history(state.elapsedNanos()), stream.lastOfAll, stream.endCause, state.age(stream.retiredNanos)));
+                            stream.history(state.elapsedNanos()),
+                            stream.lastOfAll,
+                            stream.endCause,
+                            state.age(stream.retiredNanos)));
         }
     }
 

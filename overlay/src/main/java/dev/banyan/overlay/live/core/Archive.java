@@ -1,12 +1,13 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.function.Consumer;
-import java.util.List;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import java.util.Collection;
+
 /**
  * The streams that have left the stream table. Each is offered to neighbours for {@code banyan.live.retain}, and keeps its log for
  * that time in memory that open streams do not need. It then remains as a tombstone.
@@ -128,7 +129,8 @@ final class Archive {
 
     /** Counts the log again. It is pinned while it is being transferred, or a subscriber that is waited for reads it. */
     void account(StreamState stream) {
-        boolean inUse = !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::gates);
+        boolean inUse =
+                !stream.channels.isEmpty() || stream.subscribers.stream().anyMatch(Cursor::gates);
         charge(stream, stream.held ? cost(stream, stream.limit - stream.stored) : 0, stream.held && inUse);
         if (!stream.held || inUse) {
             evictable.remove(stream);
@@ -171,9 +173,9 @@ final class Archive {
         }
         for (StreamState stream = surplus(); stream != null; stream = surplus()) {
             onDrop.accept(stream);
-if (offered.contains(stream) && stream.end > 0) {
-state.earlyDrops.dropped(stream);
-}
+            if (offered.contains(stream) && stream.end > 0) {
+                state.earlyDrops.dropped(stream);
+            }
             withdraw(stream);
             discard(stream);
             remove(stream);
@@ -193,7 +195,9 @@ state.earlyDrops.dropped(stream);
         }
         boolean full = streams.size() > state.settings.tombstoneLimit();
         for (StreamState stream : streams.values()) {
-            if (!full && state.elapsedNanos() - stream.archivedNanos < state.settings.tombstoneKeep().toNanos()) {
+            if (!full
+                    && state.elapsedNanos() - stream.archivedNanos
+                            < state.settings.tombstoneKeep().toNanos()) {
                 return null;
             }
             if (!stream.pinned) {

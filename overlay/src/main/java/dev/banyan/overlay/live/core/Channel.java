@@ -68,7 +68,9 @@ final class Channel {
 
     /** When the peer may have room for what it ignores. */
     long tellAgainNanos() {
-        return ignored && (goesOn() || !(link.isChild() || stream.forgetting)) ? ignoredNanos + NO_ROOM_NANOS : Long.MAX_VALUE;
+        return ignored && (goesOn() || !(link.isChild() || stream.forgetting))
+                ? ignoredNanos + NO_ROOM_NANOS
+                : Long.MAX_VALUE;
     }
 
     /** It leads to a child, which was told of the stream. */

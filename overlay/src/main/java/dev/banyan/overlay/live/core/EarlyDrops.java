@@ -1,7 +1,7 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.Objects;
 import java.util.LinkedHashMap;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -37,7 +37,9 @@ final class EarlyDrops {
         }
         for (SubscriptionState subscription : state.subscriptions.values()) {
             // A root answers for itself, before it has heard from the rest of the group.
-            if (subscription.readyAtRoot && nanos <= subscription.readyNanos && affects(message.topic(), subscription)) {
+            if (subscription.readyAtRoot
+                    && nanos <= subscription.readyNanos
+                    && affects(message.topic(), subscription)) {
                 subscription.readyAtRoot = false;
                 subscription.interrupt(state);
             }
@@ -53,7 +55,10 @@ final class EarlyDrops {
         Long known = retiredNanos.remove(topic);
         retiredNanos.put(topic, known == null ? nanos : Math.max(known, nanos));
         if (retiredNanos.size() > state.settings.topicLimit() + 1) {
-            Optional<String> oldest = retiredNanos.keySet().stream().filter(Optional::isPresent).findFirst().orElseThrow();
+            Optional<String> oldest = retiredNanos.keySet().stream()
+                    .filter(Optional::isPresent)
+                    .findFirst()
+                    .orElseThrow();
             record(ANY_TOPIC, Objects.requireNonNull(retiredNanos.remove(oldest)));
         }
     }
@@ -75,7 +80,8 @@ final class EarlyDrops {
     }
 
     private static boolean affects(Optional<String> topic, SubscriptionState subscription) {
-        return subscription.start.isNumber() && topic.map(subscription.topic::covers).orElse(true);
+        return subscription.start.isNumber()
+                && topic.map(subscription.topic::covers).orElse(true);
     }
 
     private boolean isExpired(long nanos) {

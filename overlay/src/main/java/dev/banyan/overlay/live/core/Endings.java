@@ -1,8 +1,6 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -15,9 +13,16 @@ final class Endings {
     private final Announcer announcer;
     /** At the root: streams without a publisher that have not been ended, and since when. */
     private final TreeMap<StreamId, Long> missedSince = new TreeMap<>();
+
     private final Fetches fetches;
 
-    Endings(LiveState state, LiveReports reports, Receipts receipts, Subscribers subscribers, Announcer announcer, Fetches fetches) {
+    Endings(
+            LiveState state,
+            LiveReports reports,
+            Receipts receipts,
+            Subscribers subscribers,
+            Announcer announcer,
+            Fetches fetches) {
         this.fetches = fetches;
         this.state = state;
         this.reports = reports;

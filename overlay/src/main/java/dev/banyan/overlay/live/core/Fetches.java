@@ -1,10 +1,11 @@
 package dev.banyan.overlay.live.core;
 
 import dev.banyan.tree.protocol.NodeId;
-import java.util.List;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
+
 /**
  * Fetches archived streams on demand. A node asks the children that reported the stream or lead to its publisher, one at a time, and then its parent. A
  * neighbour that lacks the messages searches its own side of the link before it answers. What nobody has becomes a gap, but only

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.Optional;
-import java.util.LinkedHashSet;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
@@ -83,7 +83,9 @@ final class Interests {
     }
 
     private void interrupt(PeerLink child, String topic) {
-        state.send(child, new RecoveryMessage.Interrupted(Optional.empty(), Optional.of(topic), LiveFrame.Report.HEIGHT_MAX));
+        state.send(
+                child,
+                new RecoveryMessage.Interrupted(Optional.empty(), Optional.of(topic), LiveFrame.Report.HEIGHT_MAX));
     }
 
     private void retryLater(PeerLink link, SubscriberCount audience) {

@@ -66,7 +66,16 @@ public final class LiveCore {
         this.frames = new LiveFrames(
                 state,
                 new LiveFrames.Parts(
-                        neighbours, interests, reports, rootDuty, receipts, endings, announcer, upstreams, fetches, absences));
+                        neighbours,
+                        interests,
+                        reports,
+                        rootDuty,
+                        receipts,
+                        endings,
+                        announcer,
+                        upstreams,
+                        fetches,
+                        absences));
     }
 
     // ---- links

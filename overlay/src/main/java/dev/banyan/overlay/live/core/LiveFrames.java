@@ -159,7 +159,8 @@ final class LiveFrames {
                 stream.timeline.merge(history, state.elapsedNanos());
             }
             if (archived == null) {
-                stream.inherited = state.root && !state.hasHeardOfStreams && frame.last().number() > 0;
+                stream.inherited =
+                        state.root && !state.hasHeardOfStreams && frame.last().number() > 0;
                 if (state.archive.droppedClosed(stream.id)) {
                     stream.closedForSerial = state.subscriptionSerial;
                 }

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.Objects;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -202,7 +202,8 @@ final class LiveReports {
         }
         report.departed().forEach(this::departed);
         if (report.topics().stream().anyMatch(audience -> child.refusedTopics.containsKey(audience.topic()))) {
-            roster.coveredBy(child.peer).forEach(member -> departed(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
+            roster.coveredBy(child.peer)
+                    .forEach(member -> departed(new Departed(member, Optional.empty(), Departed.Cause.DEMOTED)));
         }
         nameNewcomersThatDoNotCount(child, report.memberRecords());
     }
@@ -409,7 +410,9 @@ final class LiveReports {
 
     /** Nobody counts who has nothing to do with any stream, so nothing is said before there is something to say. */
     private boolean isConcerned() {
-        return toldAtAll || state.involved || !state.streams.isEmpty()
+        return toldAtAll
+                || state.involved
+                || !state.streams.isEmpty()
                 || !state.subscriptions.isEmpty()
                 || roster.size() > 0
                 || roster.hasNews();

@@ -1,14 +1,14 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.Map;
-import java.util.function.Predicate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.roster.SubtreeRoster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Whom the extents of this node's reports cover. At the root the floors wait for the missing, but for those they did not wait for before. */
@@ -54,7 +54,10 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     }
 
     List<NodeId> missingMembers() {
-        return memberRecords().stream().map(LiveMembershipRecord::node).filter(this::isMissing).toList();
+        return memberRecords().stream()
+                .map(LiveMembershipRecord::node)
+                .filter(this::isMissing)
+                .toList();
     }
 
     boolean isAnybodyCountedTwice() {
@@ -67,7 +70,9 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
             NodeId node = next.node();
             NodeId former = via(node);
             endMoves(move -> move.formerVia().equals(child)
-                    && (next.parent().isEmpty() ? move.path().contains(node) : move.path().get(0).equals(node) && isNewer(next)));
+                    && (next.parent().isEmpty()
+                            ? move.path().contains(node)
+                            : move.path().get(0).equals(node) && isNewer(next)));
             if (next.parent().isEmpty() || former == null || former.equals(child) || isMissing(node)) {
                 continue;
             }
@@ -101,7 +106,9 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     }
 
     private boolean isNewer(LiveMembershipRecord next) {
-        return memberRecord(next.node()).map(known -> known.number() < next.number()).orElse(true);
+        return memberRecord(next.node())
+                .map(known -> known.number() < next.number())
+                .orElse(true);
     }
 
     private void endMoves(Predicate<Move> isOver) {

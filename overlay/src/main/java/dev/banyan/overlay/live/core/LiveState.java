@@ -1,13 +1,13 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.Optional;
-import java.util.Collection;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -123,7 +123,9 @@ final class LiveState {
     /** The parent, and the children that want one of these topics or patterns. */
     List<PeerLink> linksFor(Collection<TopicState> wanted, @Nullable PeerLink except) {
         return links.values().stream()
-                .filter(link -> link != except && (link == parent || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number))))
+                .filter(link -> link != except
+                        && (link == parent
+                                || wanted.stream().anyMatch(topic -> topic.children.containsKey(link.number))))
                 .toList();
     }
 
@@ -221,7 +223,10 @@ final class LiveState {
         TopicState topic = topics.get(name);
         return topic != null
                 && streams.size() >= limit - limit / RESERVE
-                && topic.streams.values().stream().filter(stream -> stream.isEnded() && !stream.frozen).count() > limit / 2;
+                && topic.streams.values().stream()
+                                .filter(stream -> stream.isEnded() && !stream.frozen)
+                                .count()
+                        > limit / 2;
     }
 
     void add(StreamState stream) {

@@ -1,10 +1,11 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.Comparator;
 import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
+
 /**
  * Limits how many messages a subscription receives in part at the same time, so that its reader can reassemble all of them. It does
  * nothing while the subscription reads few streams.

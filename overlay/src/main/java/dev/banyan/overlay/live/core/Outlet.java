@@ -1,7 +1,7 @@
 package dev.banyan.overlay.live.core;
 
-import org.jspecify.annotations.Nullable;
 import java.util.ArrayDeque;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where streams flow out: a link or a subscription. Its streams take turns, a quantum each (deficit round robin, where the deficit is

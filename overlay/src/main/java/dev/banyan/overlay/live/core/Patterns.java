@@ -1,8 +1,8 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.stream.Stream;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Links the patterns that this node knows to the topics that they match.

@@ -1,8 +1,9 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.List;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
 import java.util.Optional;
+
 /**
  * What neighbours exchange so that subscriptions catch up after an outage. Older nodes skip these messages. Times travel as ages,
  * so clocks need not agree.
@@ -84,7 +85,8 @@ public sealed interface RecoveryMessage {
      * @param losses how often this root has interrupted all subscriptions
      * @param lossAgeNanos the time since it last did
      */
-    record Coverage(NodeId root, boolean partial, boolean ended, long losses, long lossAgeNanos) implements RecoveryMessage {
+    record Coverage(NodeId root, boolean partial, boolean ended, long losses, long lossAgeNanos)
+            implements RecoveryMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.coverage(this);

@@ -30,7 +30,9 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
             parts.fetches().supplied(link, message);
         } else {
             parts.neighbours()
-                    .fail(link, "stream " + message.stream() + " was supplied with the invalid alias " + message.alias());
+                    .fail(
+                            link,
+                            "stream " + message.stream() + " was supplied with the invalid alias " + message.alias());
         }
     }
 

@@ -174,7 +174,8 @@ final class Retention {
     }
 
     private void watch(StreamState stream) {
-        boolean standing = stream.have >= stream.limit && (!stream.isEnded() || (stream.upstream != null && !stream.isComplete()));
+        boolean standing =
+                stream.have >= stream.limit && (!stream.isEnded() || (stream.upstream != null && !stream.isComplete()));
         if (standing && !stream.isStill()) {
             slowWatch.begin(stream);
         } else if (!standing && stream.limit - stream.have >= stepBytes(stream)) {

@@ -1,8 +1,9 @@
 package dev.banyan.overlay.live.core;
 
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
-import java.util.LinkedHashMap;
+
 /** The search for the messages of one archived stream. */
 final class Search {
     /** Local subscriptions that start reading when it ends. */

@@ -14,6 +14,7 @@ final class StreamState {
     TopicState topic;
     /** A publisher of this node writes it. */
     final boolean local;
+
     final Timeline timeline = new Timeline();
 
     /** It had messages when its publisher first joined this restarted root. Matters only if the timeline is not dated. */

@@ -135,7 +135,8 @@ final class Subscribers {
     }
 
     private void owe(SubscriptionState subscription, StreamState stream) {
-        if (!subscription.lacks(stream) || (stream.search != null && stream.search.subscriptions.contains(subscription))) {
+        if (!subscription.lacks(stream)
+                || (stream.search != null && stream.search.subscriptions.contains(subscription))) {
             return;
         }
         if (subscription.serial <= stream.doubtfulForSerial && subscription.ready) {

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.LinkedHashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import org.jspecify.annotations.Nullable;
 
 /** A local subscription to a topic or a pattern. */
@@ -129,7 +129,8 @@ final class SubscriptionState extends Outlet {
             before = stream.lastNumber();
         }
         // A number that the publisher had not reached is another publisher's.
-        boolean applies = start.number() <= before + 1 || isOfUnknownAge(stream) || (stream.retired && !isPromised(stream));
+        boolean applies =
+                start.number() <= before + 1 || isOfUnknownAge(stream) || (stream.retired && !isPromised(stream));
         return applies ? start.number() : 1;
     }
 
@@ -192,7 +193,8 @@ final class SubscriptionState extends Outlet {
     /** Whether its backlog is full, and either that or the reader's standstill has lasted for the grace period. */
     boolean isOverdue(long nowNanos) {
         return congestedNanos != LiveState.NEVER
-                && nowNanos - Math.min(congestedNanos, deliveredNanos) >= settings.slowGrace().toNanos();
+                && nowNanos - Math.min(congestedNanos, deliveredNanos)
+                        >= settings.slowGrace().toNanos();
     }
 
     /** Whether so many notices wait for its reader that it is told of no more streams. */

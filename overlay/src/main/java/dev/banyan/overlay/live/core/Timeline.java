@@ -3,6 +3,7 @@ package dev.banyan.overlay.live.core;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+
 /**
  * By when the messages of a stream had been published, in {@link LiveState#elapsedNanos}. Every error makes a message look newer, so a
  * subscription never skips one that was published after it became ready. Older marks are thinned out.

@@ -15,9 +15,9 @@ public record TopicFilter(String text) {
     private static final String KEY_PREFIX = "\0";
 
     /** Starts the names of the topics that nodes use among themselves. No pattern matches them. */
-public static final String INTERNAL_PREFIX = "$banyan.store.";
+    public static final String INTERNAL_PREFIX = "$banyan.store.";
 
-private static final String ONE = "*";
+    private static final String ONE = "*";
     private static final String REST = ">";
 
     /**
@@ -71,9 +71,9 @@ private static final String ONE = "*";
 
     /** Returns whether a topic matches. Wildcards in its name are ordinary characters, and its tokens may be empty. */
     public boolean matches(String topic) {
-if (isInternal(topic)) {
-return false;
-}
+        if (isInternal(topic)) {
+            return false;
+        }
         int at = 0;
         int topicAt = 0;
         while (at <= text.length() && topicAt <= topic.length()) {
@@ -93,11 +93,11 @@ return false;
     }
 
     /** Returns whether a topic name starts with {@link #INTERNAL_PREFIX}. */
-public static boolean isInternal(String topic) {
-return topic.startsWith(INTERNAL_PREFIX);
-}
+    public static boolean isInternal(String topic) {
+        return topic.startsWith(INTERNAL_PREFIX);
+    }
 
-private static int tokenLength(String name, int from) {
+    private static int tokenLength(String name, int from) {
         int dot = name.indexOf('.', from);
         return (dot < 0 ? name.length() : dot) - from;
     }

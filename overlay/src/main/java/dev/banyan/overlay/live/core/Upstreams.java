@@ -53,7 +53,10 @@ final class Upstreams {
      */
     void saysWhatItHas(Channel channel) {
         StreamState stream = channel.stream;
-        if (!stream.retired && channel == stream.upstream && channel.peerHave > stream.have && channel.peerLow.offset() <= stream.have) {
+        if (!stream.retired
+                && channel == stream.upstream
+                && channel.peerHave > stream.have
+                && channel.peerLow.offset() <= stream.have) {
             retention.grant(channel);
         }
     }

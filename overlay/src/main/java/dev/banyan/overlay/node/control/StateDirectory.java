@@ -140,7 +140,9 @@ public final class StateDirectory implements AutoCloseable {
     private static OverlayException cannot(String what, Path file, IOException e) {
         return new OverlayException(
                 "cannot " + what + " " + file.toAbsolutePath() + " (banyan.state-directory): " + e
-                        + "; make the directory writable for this user, or choose another one",
+                        + (String.valueOf(e.getMessage()).contains("No space")
+                                ? "; free some space on its disk"
+                                : "; make the directory writable for this user, or choose another one"),
                 e);
     }
 

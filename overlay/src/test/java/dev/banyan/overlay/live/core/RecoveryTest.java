@@ -1,15 +1,17 @@
 package dev.banyan.overlay.live.core;
 
-import java.util.Optional;
-import dev.banyan.tree.Cases;
-import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Test;
 import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 /** What a node makes of its own pauses and of its neighbours' recovery messages. */
 class RecoveryTest extends OneNode {
     private List<LiveEffect> says(int link, RecoveryMessage message) {
@@ -21,12 +23,17 @@ class RecoveryTest extends OneNode {
     }
 
     private static RecoveryMessage retained(long ageNanos) {
-        RecoveryMessage.History history = new RecoveryMessage.History(STREAM, true, List.of(new RecoveryMessage.Mark(LAST.number(), ageNanos)));
+        RecoveryMessage.History history =
+                new RecoveryMessage.History(STREAM, true, List.of(new RecoveryMessage.Mark(LAST.number(), ageNanos)));
         return new RecoveryMessage.Retained(history, LAST, EndCause.CLOSED, ageNanos);
     }
 
     private static <M> List<M> sent(Class<M> type, List<LiveEffect> effects) {
-        return only(LiveFrame.Recovery.class, effects).stream().map(LiveFrame.Recovery::message).filter(type::isInstance).map(type::cast).toList();
+        return only(LiveFrame.Recovery.class, effects).stream()
+                .map(LiveFrame.Recovery::message)
+                .filter(type::isInstance)
+                .map(type::cast)
+                .toList();
     }
 
     private void subscribed() {
@@ -54,7 +61,8 @@ class RecoveryTest extends OneNode {
         subscribed();
         core.paused(now, 100 * SECOND);
 
-        assertThat(only(LiveEffect.SubscriptionInterrupted.class, core.tick(++now))).hasSize(1);
+        assertThat(only(LiveEffect.SubscriptionInterrupted.class, core.tick(++now)))
+                .hasSize(1);
     }
 
     @Test
@@ -65,7 +73,8 @@ class RecoveryTest extends OneNode {
         core.linkClosed(++now, LINK, true);
         core.linkOpened(++now, OTHER_LINK, OTHER, LinkRole.PARENT);
 
-        assertThat(sent(RecoveryMessage.Absent.class, says(OTHER_LINK, coverage(OTHER)))).anyMatch(absent -> absent.member().equals(ME) && absent.ageNanos() >= 30 * SECOND);
+        assertThat(sent(RecoveryMessage.Absent.class, says(OTHER_LINK, coverage(OTHER))))
+                .anyMatch(absent -> absent.member().equals(ME) && absent.ageNanos() >= 30 * SECOND);
     }
 
     @Test
@@ -74,7 +83,8 @@ class RecoveryTest extends OneNode {
         opensAChild(LINK, PEER);
         reports(LINK, under(ME, PEER, 1));
 
-        assertThat(sent(RecoveryMessage.Coverage.class, reports(LINK, under(ME, PEER, 3)))).hasSize(1);
+        assertThat(sent(RecoveryMessage.Coverage.class, reports(LINK, under(ME, PEER, 3))))
+                .hasSize(1);
     }
 
     @Test
@@ -103,19 +113,25 @@ class RecoveryTest extends OneNode {
         StreamId stream = new StreamId(TOPIC, node, 1);
         StreamPosition position = new StreamPosition(anyNumber(random), anyNumber(random));
         long number = anyNumber(random);
-        RecoveryMessage.History history = new RecoveryMessage.History(stream, random.nextBoolean(), List.of(new RecoveryMessage.Mark(anyNumber(random), anyNumber(random))));
+        RecoveryMessage.History history = new RecoveryMessage.History(
+                stream, random.nextBoolean(), List.of(new RecoveryMessage.Mark(anyNumber(random), anyNumber(random))));
         if (aliases[link] > 0 && random.nextInt(8) == 0) {
             return new LiveFrame.Positions(List.of(new HeldRange(aliases[link], position, number - 1)));
         }
-        return new LiveFrame.Recovery(switch (random.nextInt(8)) {
-            case 0 -> history;
-            case 1 -> new RecoveryMessage.Retained(history, position, random.nextBoolean() ? EndCause.LOST : EndCause.CLOSED, number);
-            case 2 -> new RecoveryMessage.Fetch(stream, number);
-            case 3 -> new RecoveryMessage.Unavailable(stream);
-            case 4 -> new RecoveryMessage.Coverage(node, random.nextBoolean(), random.nextBoolean(), number, anyNumber(random));
-            case 5 -> new RecoveryMessage.Absent(node, number, anyNumber(random));
-            default -> new RecoveryMessage.Supply(stream, ++aliases[link], position, number);
-        });
+        return new LiveFrame.Recovery(
+                switch (random.nextInt(8)) {
+                    case 0 -> history;
+                    case 1 ->
+                        new RecoveryMessage.Retained(
+                                history, position, random.nextBoolean() ? EndCause.LOST : EndCause.CLOSED, number);
+                    case 2 -> new RecoveryMessage.Fetch(stream, number);
+                    case 3 -> new RecoveryMessage.Unavailable(stream);
+                    case 4 ->
+                        new RecoveryMessage.Coverage(
+                                node, random.nextBoolean(), random.nextBoolean(), number, anyNumber(random));
+                    case 5 -> new RecoveryMessage.Absent(node, number, anyNumber(random));
+                    default -> new RecoveryMessage.Supply(stream, ++aliases[link], position, number);
+                });
     }
 
     @Test
@@ -127,7 +143,8 @@ class RecoveryTest extends OneNode {
         }
 
         assertThat(sent(RecoveryMessage.Dropped.class, core.linkOpened(++now, PARENT_LINK, OTHER, LinkRole.PARENT)))
-                .extracting(RecoveryMessage.Dropped::topic).containsExactlyInAnyOrder(Optional.empty(), Optional.of("t8"), Optional.of("t9"));
+                .extracting(RecoveryMessage.Dropped::topic)
+                .containsExactlyInAnyOrder(Optional.empty(), Optional.of("t8"), Optional.of("t9"));
     }
 
     @ParameterizedTest
@@ -141,7 +158,8 @@ class RecoveryTest extends OneNode {
         core.linkOpened(++now, OTHER_LINK, OTHER, LinkRole.PARENT);
         says(OTHER_LINK, coverage(PEER));
 
-        List<LiveEffect> effects = says(OTHER_LINK, new RecoveryMessage.Dropped(Optional.of(TOPIC), (fromOutage ? 5 : 20) * SECOND));
+        List<LiveEffect> effects =
+                says(OTHER_LINK, new RecoveryMessage.Dropped(Optional.of(TOPIC), (fromOutage ? 5 : 20) * SECOND));
 
         assertThat(only(LiveEffect.SubscriptionInterrupted.class, effects)).hasSize(fromOutage ? 1 : 0);
     }

@@ -1,10 +1,11 @@
 package dev.banyan.server.admin.json;
 
-import org.jspecify.annotations.Nullable;
-import java.util.List;
-import dev.banyan.overlay.Ack;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.Receipt;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The acknowledgement of all messages of one POST request. They have consecutive numbers.
  *
@@ -18,15 +19,38 @@ import dev.banyan.overlay.Receipt;
  * @param warning with ALL, set if nobody received a message or a member departed
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
-public record PostReceipt(String publisher, int published, long number, String ack, int members, List<PublishReport.Departed> departed, boolean rootChanged, @Nullable Integer copies, @Nullable String warning) {
+public record PostReceipt(
+        String publisher,
+        int published,
+        long number,
+        String ack,
+        int members,
+        List<PublishReport.Departed> departed,
+        boolean rootChanged,
+        @Nullable Integer copies,
+        @Nullable String warning) {
 
-/** Combines one or more receipts, in the order of their messages. */
-public static PostReceipt of(List<Receipt> receipts, int copies) {
-List<PublishReport.OfMessage> each = receipts.stream().map(receipt -> PublishReport.OfMessage.of(receipt, copies)).toList();
-PublishReport.OfMessage last = each.get(each.size() - 1);
-int members = receipts.stream().mapToInt(Receipt::members).min().orElseThrow();
-List<PublishReport.Departed> departed = each.stream().flatMap(one -> one.departed().stream()).distinct().toList();
-String warning = members == 0 ? "no subscriber has confirmed the delivery" : departed.isEmpty() ? null : "the departed members have not confirmed the delivery";
-return new PostReceipt(receipts.get(0).publisher().toString(), each.size(), last.number(), last.ack(), members, departed, receipts.stream().anyMatch(Receipt::rootChanged), last.copies(), last.ack().equals(Ack.ALL.name()) ? warning : null);
-}
+    /** Combines one or more receipts, in the order of their messages. */
+    public static PostReceipt of(List<Receipt> receipts, int copies) {
+        List<PublishReport.OfMessage> each = receipts.stream()
+                .map(receipt -> PublishReport.OfMessage.of(receipt, copies))
+                .toList();
+        PublishReport.OfMessage last = each.get(each.size() - 1);
+        int members = receipts.stream().mapToInt(Receipt::members).min().orElseThrow();
+        List<PublishReport.Departed> departed =
+                each.stream().flatMap(one -> one.departed().stream()).distinct().toList();
+        String warning = members == 0
+                ? "no subscriber has confirmed the delivery"
+                : departed.isEmpty() ? null : "the departed members have not confirmed the delivery";
+        return new PostReceipt(
+                receipts.get(0).publisher().toString(),
+                each.size(),
+                last.number(),
+                last.ack(),
+                members,
+                departed,
+                receipts.stream().anyMatch(Receipt::rootChanged),
+                last.copies(),
+                last.ack().equals(Ack.ALL.name()) ? warning : null);
+    }
 }

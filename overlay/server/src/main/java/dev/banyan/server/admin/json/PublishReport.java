@@ -25,10 +25,16 @@ public record PublishReport(
      * @param members subscribing members that received it
      * @param departed members that were dropped meanwhile
      * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
- * @param copies with STORED, the number of nodes that have at least stored it
+     * @param copies with STORED, the number of nodes that have at least stored it
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-public record OfMessage(long number, String ack, int members, List<Departed> departed, boolean rootChanged, @Nullable Integer copies) {
+    public record OfMessage(
+            long number,
+            String ack,
+            int members,
+            List<Departed> departed,
+            boolean rootChanged,
+            @Nullable Integer copies) {
         public OfMessage {
             departed = List.copyOf(departed);
         }
@@ -42,7 +48,8 @@ public record OfMessage(long number, String ack, int members, List<Departed> dep
                             .map(gone ->
                                     new Departed(gone.member(), gone.cause().name()))
                             .toList(),
-                    receipt.rootChanged(), copies > 0 ? copies : null);
+                    receipt.rootChanged(),
+                    copies > 0 ? copies : null);
         }
     }
 
@@ -54,7 +61,8 @@ public record OfMessage(long number, String ack, int members, List<Departed> dep
     public record Departed(String member, String cause) {}
 
     public static PublishReport receipts(List<Receipt> receipts, int copies) {
-        return new PublishReport(receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null);
+        return new PublishReport(
+                receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null);
     }
 
     public static PublishReport published(long messages) {

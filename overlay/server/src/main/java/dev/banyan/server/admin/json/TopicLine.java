@@ -37,14 +37,16 @@ public record TopicLine(
         @Nullable Long from,
         @Nullable Long to,
         @Nullable String cause,
-        @Nullable String error, @Nullable String topic, @Nullable String ack) {
+        @Nullable String error,
+        @Nullable String topic,
+        @Nullable String ack) {
     public static final String READY = "ready";
     public static final String MESSAGE = "message";
     public static final String GAP = "gap";
     public static final String ENDED = "ended";
     public static final String ERROR = "error";
-public static final String REPLAYED = "replayed";
-public static final String INTERRUPTED = "INTERRUPTED";
+    public static final String REPLAYED = "replayed";
+    public static final String INTERRUPTED = "INTERRUPTED";
 
     public static TopicLine ready() {
         return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null, null, null);
@@ -55,22 +57,23 @@ public static final String INTERRUPTED = "INTERRUPTED";
     }
 
     /** The notice is a gap, so that it reaches every client that handles gaps. */
-public static TopicLine interrupted() {
-return new TopicLine(GAP, "", null, null, null, null, null, 1L, 0L, INTERRUPTED, null, null, null);
-}
+    public static TopicLine interrupted() {
+        return new TopicLine(GAP, "", null, null, null, null, null, 1L, 0L, INTERRUPTED, null, null, null);
+    }
 
-/** Returns a copy that a durable subscriber can acknowledge. */
-public TopicLine withAck(String position) {
-return new TopicLine(type, publisher, number, publishedAt, value, base64, headers, from, to, cause, error, topic, position);
-}
+    /** Returns a copy that a durable subscriber can acknowledge. */
+    public TopicLine withAck(String position) {
+        return new TopicLine(
+                type, publisher, number, publishedAt, value, base64, headers, from, to, cause, error, topic, position);
+    }
 
-public static TopicLine of(Delivery<byte[]> delivery, @Nullable String topic) {
-if (delivery.marksInterruption()) {
-return interrupted();
-}
-if (delivery.marksEndOfReplay()) {
-return new TopicLine(REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null);
-}
+    public static TopicLine of(Delivery<byte[]> delivery, @Nullable String topic) {
+        if (delivery.marksInterruption()) {
+            return interrupted();
+        }
+        if (delivery.marksEndOfReplay()) {
+            return new TopicLine(REPLAYED, null, null, null, null, null, null, null, null, null, null, null, null);
+        }
         String who = delivery.publisher().toString();
         if (delivery instanceof Delivery.Message<byte[]> message) {
             String text = Payloads.text(message.value());
@@ -81,7 +84,13 @@ return new TopicLine(REPLAYED, null, null, null, null, null, null, null, null, n
                     message.publishedAt().toString(),
                     text,
                     text == null ? Base64.getEncoder().encodeToString(message.value()) : null,
-                    message.headers().isEmpty() ? null : texts(message.headers()), null, null, null, null, topic, null);
+                    message.headers().isEmpty() ? null : texts(message.headers()),
+                    null,
+                    null,
+                    null,
+                    null,
+                    topic,
+                    null);
         }
         if (delivery instanceof Delivery.Gap<byte[]> gap) {
             String why = gap.reason().name();

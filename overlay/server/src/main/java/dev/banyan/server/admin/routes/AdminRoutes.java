@@ -52,15 +52,15 @@ final class AdminRoutes extends AllDirectives {
     private final PortGate gate;
     private final OpenStreams streams;
     private final TopicTokens topicTokens;
-private final PublishRoutes publishing;
-private final SubscribeRoutes subscribing;
+    private final PublishRoutes publishing;
+    private final SubscribeRoutes subscribing;
     private final SendRoutes sending;
     private final DeferredResponses deferred;
     private final FetchRoutes fetching;
     private final StateRoutes state;
     private final DeploymentRoutes deployments;
     private final QuestionRoutes questions;
-private final DurableRoutes durable;
+    private final DurableRoutes durable;
     private final ConsoleRoutes console;
     private final ErrorResponses errors;
 
@@ -68,7 +68,8 @@ private final DurableRoutes durable;
             ActorSystem<?> system,
             AdminSettings settings,
             AdminToken token,
-            ConsoleSessions sessions, TopicGateway topics,
+            ConsoleSessions sessions,
+            TopicGateway topics,
             AdminBackend backend,
             HostRule hosts) {
         this.system = system;
@@ -79,8 +80,8 @@ private final DurableRoutes durable;
         this.gate = PortGate.forHttp("admin port", HttpSettings.idleTimeout(settings));
         this.streams = new OpenStreams(system, settings);
         this.topicTokens = topics.tokens;
-this.publishing = new PublishRoutes(system, settings, backend, streams, topics);
-this.subscribing = new SubscribeRoutes(system, settings, backend, streams, topics);
+        this.publishing = new PublishRoutes(system, settings, backend, streams, topics);
+        this.subscribing = new SubscribeRoutes(system, settings, backend, streams, topics);
         this.sending = new SendRoutes(backend, streams);
         this.deferred = new DeferredResponses(settings, streams);
         this.fetching = new FetchRoutes(system, deferred, backend, streams);
@@ -88,7 +89,7 @@ this.subscribing = new SubscribeRoutes(system, settings, backend, streams, topic
         this.deployments = new DeploymentRoutes(backend, deferred, streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
         this.durable = new DurableRoutes(backend);
-this.console = new ConsoleRoutes(sessions);
+        this.console = new ConsoleRoutes(sessions);
         this.errors = new ErrorResponses(settings);
     }
 
@@ -97,11 +98,11 @@ this.console = new ConsoleRoutes(sessions);
         Route guarded = extractRequest(request -> {
             peer(request).ifPresent(gate::requested);
             Optional<TopicAccess> application = bearer(request).flatMap(topicTokens::find);
-if (application.isPresent()) {
-peer(request).ifPresent(gate::authenticated);
-return concat(topics(request, application.get()), health(), complete(ErrorResponses.topicsOnly()));
-}
-// A page that has rebound its name to this address cannot know a token.
+            if (application.isPresent()) {
+                peer(request).ifPresent(gate::authenticated);
+                return concat(topics(request, application.get()), health(), complete(ErrorResponses.topicsOnly()));
+            }
+            // A page that has rebound its name to this address cannot know a token.
             if (hosts.allows(request.getUri().host()) || bearerScope(request).isPresent()) {
                 return concat(health(), console(), authorized(request));
             }
@@ -209,7 +210,7 @@ return concat(topics(request, application.get()), health(), complete(ErrorRespon
                                                 .map(names -> names.get(0)))
                                         .thenApply(ReleasesReport::of))))),
                 path(segment("v1").slash("durable"), () -> get(() -> withoutParameters(durable::report))),
-path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::members))),
+                path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::members))),
                 path(
                         segment("v1").slash("members").slash(segment()).slash("why"),
                         member -> get(() -> withoutParameters(() -> why(member)))),
@@ -274,24 +275,47 @@ path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::me
     }
 
     /** The routes that a topic token can use. */
-private Route topics(HttpRequest request, TopicAccess access) {
-return pathPrefix(segment("v1").slash("topics").slash(segment()), topic -> concat(
-path("messages", () -> concat(
-get(() -> parameters(SubscribeRoutes.PARAMETERS, values -> subscribing.messages(request, access, topic, new QueryParameters(values)))),
-postMessages(request, access, topic, false))),
-path("batch", () -> postMessages(request, access, topic, true)),
-path("ack", () -> post(() -> parameters(List.of(SubscribeRoutes.DURABLE), values -> body(bytes -> subscribing.acknowledge(access, topic, new QueryParameters(values), bytes)))))));
-}
+    private Route topics(HttpRequest request, TopicAccess access) {
+        return pathPrefix(
+                segment("v1").slash("topics").slash(segment()),
+                topic -> concat(
+                        path(
+                                "messages",
+                                () -> concat(
+                                        get(() -> parameters(
+                                                SubscribeRoutes.PARAMETERS,
+                                                values -> subscribing.messages(
+                                                        request, access, topic, new QueryParameters(values)))),
+                                        postMessages(request, access, topic, false))),
+                        path("batch", () -> postMessages(request, access, topic, true)),
+                        path(
+                                "ack",
+                                () -> post(() -> parameters(
+                                        List.of(SubscribeRoutes.DURABLE),
+                                        values -> body(bytes -> subscribing.acknowledge(
+                                                access, topic, new QueryParameters(values), bytes)))))));
+    }
 
-private Route postMessages(HttpRequest request, TopicAccess access, String topic, boolean batch) {
-return post(() -> parameters(PublishTarget.PARAMETERS, values -> publishing.post(request, access, PublishTarget.of(topic, new QueryParameters(values)), batch, response -> peer(request).ifPresent(peer -> gate.hold(peer, response)))));
-}
+    private Route postMessages(HttpRequest request, TopicAccess access, String topic, boolean batch) {
+        return post(() -> parameters(
+                PublishTarget.PARAMETERS,
+                values -> publishing.post(
+                        request,
+                        access,
+                        PublishTarget.of(topic, new QueryParameters(values)),
+                        batch,
+                        response -> peer(request).ifPresent(peer -> gate.hold(peer, response)))));
+    }
 
-private Route publisherSocket() {
-return path(segment("v1").slash("topics").slash(segment()).slash("publish"), topic -> get(() -> parameters(PublishTarget.PARAMETERS, values -> publishing.socket(PublishTarget.of(topic, new QueryParameters(values))))));
-}
+    private Route publisherSocket() {
+        return path(
+                segment("v1").slash("topics").slash(segment()).slash("publish"),
+                topic -> get(() -> parameters(
+                        PublishTarget.PARAMETERS,
+                        values -> publishing.socket(PublishTarget.of(topic, new QueryParameters(values))))));
+    }
 
-private Route commands() {
+    private Route commands() {
         return concat(
                 path(
                         segment("v1").slash("send"),
@@ -328,8 +352,10 @@ private Route commands() {
                         segment("v1").slash("revocations"),
                         () -> post(() -> withoutParameters(
                                 () -> body(bytes -> report(backend.revoke(RequestBody.record(bytes))))))),
-                path(segment("v1").slash("durable").slash(segment()).slash("delete"), name -> post(() -> withoutParameters(() -> body(bytes -> durable.delete(name, bytes))))),
-path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
+                path(
+                        segment("v1").slash("durable").slash(segment()).slash("delete"),
+                        name -> post(() -> withoutParameters(() -> body(bytes -> durable.delete(name, bytes))))),
+                path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
                 path(
                         segment("v1").slash("edges").slash("reset"),
                         () -> post(() -> withoutParameters(() -> body(this::resetEdges)))),
@@ -462,7 +488,8 @@ path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> bod
 
     /** Returns the scope of the bearer token in the request; empty if it has no valid one. */
     private Optional<Scope> bearerScope(HttpRequest request) {
-        return bearer(request).flatMap(presented -> token.matches(presented)
+        return bearer(request)
+                .flatMap(presented -> token.matches(presented)
                         ? Optional.of(Scope.ALL)
                         : settings.readToken()
                                 .filter(read -> read.matches(presented))
@@ -470,10 +497,13 @@ path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> bod
     }
 
     private static Optional<String> bearer(HttpRequest request) {
-return request.getHeader(Authorization.class).map(Authorization::credentials).filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer")).map(HttpCredentials::token);
-}
+        return request.getHeader(Authorization.class)
+                .map(Authorization::credentials)
+                .filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer"))
+                .map(HttpCredentials::token);
+    }
 
-private Route pathsOf(Scope scope, HttpRequest request) {
+    private Route pathsOf(Scope scope, HttpRequest request) {
         peer(request).ifPresent(gate::authenticated);
         return scope == Scope.ALL
                 ? concat(
@@ -481,7 +511,9 @@ private Route pathsOf(Scope scope, HttpRequest request) {
                         transfers(),
                         values(),
                         deployments(),
-                        topics(request, TopicAccess.ADMIN), publisherSocket(), stateAndQueries(),
+                        topics(request, TopicAccess.ADMIN),
+                        publisherSocket(),
+                        stateAndQueries(),
                         commands(),
                         deploymentCommands())
                 : concat(reports(), transfers(), values(), deployments(), complete(ErrorResponses.readOnly()));

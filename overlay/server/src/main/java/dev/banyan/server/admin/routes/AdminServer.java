@@ -55,7 +55,13 @@ public final class AdminServer {
      */
     public static CompletionStage<AdminServer> start(
             ActorSystem<?> system, AdminSettings settings, AdminToken token, AdminBackend backend) {
-        return start(system, settings, token, new ConsoleSessions(), new TopicGateway(backend, new TopicTokens(settings.topicTokens())), backend);
+        return start(
+                system,
+                settings,
+                token,
+                new ConsoleSessions(),
+                new TopicGateway(backend, new TopicTokens(settings.topicTokens())),
+                backend);
     }
 
     /** Starts a server that continues the console sessions and the publishers of a previous server of the node. */
@@ -63,7 +69,8 @@ public final class AdminServer {
             ActorSystem<?> system,
             AdminSettings settings,
             AdminToken token,
-            ConsoleSessions sessions, TopicGateway topics,
+            ConsoleSessions sessions,
+            TopicGateway topics,
             AdminBackend backend) {
         InetAddress address;
         try {
@@ -71,8 +78,8 @@ public final class AdminServer {
         } catch (UnknownHostException e) {
             return CompletableFuture.failedFuture(cannotListen(settings, "the host is unknown", e));
         }
-        AdminRoutes routes =
-                new AdminRoutes(system, settings, token, sessions, topics, backend, new HostRule(settings.host(), address));
+        AdminRoutes routes = new AdminRoutes(
+                system, settings, token, sessions, topics, backend, new HostRule(settings.host(), address));
         return Http.get(system)
                 .newServerAt(address.getHostAddress(), settings.port())
                 .withSettings(

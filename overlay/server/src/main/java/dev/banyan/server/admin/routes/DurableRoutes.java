@@ -1,25 +1,34 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.Map;
 import dev.banyan.server.admin.AdminBackend;
+import java.util.Map;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 
 /** The routes for the stores and the subscribers of durable topics. */
 final class DurableRoutes extends AllDirectives {
-private final AdminBackend backend;
+    private final AdminBackend backend;
 
-DurableRoutes(AdminBackend backend) {
-this.backend = backend;
-}
+    DurableRoutes(AdminBackend backend) {
+        this.backend = backend;
+    }
 
-Route report() {
-return completeWithFuture(backend.durableTopics().thenApply(report -> Responses.json(StatusCodes.OK, report)).exceptionally(ErrorResponses::ofFailure));
-}
+    Route report() {
+        return completeWithFuture(backend.durableTopics()
+                .thenApply(report -> Responses.json(StatusCodes.OK, report))
+                .exceptionally(ErrorResponses::ofFailure));
+    }
 
-Route delete(String name, byte[] body) {
-RequestBody.empty(body);
-return completeWithFuture(backend.deleteDurableName(name).thenApply(existed -> existed ? Responses.json(StatusCodes.OK, Map.of()) : Responses.error(StatusCodes.NOT_FOUND, "this node has no durable name " + BadRequestException.quoted(name) + "; 'banyan topics' or GET /v1/durable lists the names and their nodes")).exceptionally(ErrorResponses::ofFailure));
-}
+    Route delete(String name, byte[] body) {
+        RequestBody.empty(body);
+        return completeWithFuture(backend.deleteDurableName(name)
+                .thenApply(existed -> existed
+                        ? Responses.json(StatusCodes.OK, Map.of())
+                        : Responses.error(
+                                StatusCodes.NOT_FOUND,
+                                "this node has no durable name " + BadRequestException.quoted(name)
+                                        + "; 'banyan topics' or GET /v1/durable lists the names and their nodes"))
+                .exceptionally(ErrorResponses::ofFailure));
+    }
 }

@@ -1,97 +1,104 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.concurrent.ThreadLocalRandom;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.Headers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Subscription;
+import java.util.ArrayDeque;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import org.apache.pekko.stream.KillSwitches;
-import java.util.ArrayDeque;
-import org.apache.pekko.stream.javadsl.Source;
-import java.util.function.Consumer;
 import java.util.concurrent.CompletionStage;
-import dev.banyan.overlay.Subscription;
-import dev.banyan.overlay.Headers;
-import dev.banyan.overlay.Delivery;
-import java.util.Objects;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.apache.pekko.Done;
+import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
-import dev.banyan.overlay.OverlayException;
+import org.apache.pekko.stream.javadsl.Source;
+
 /** One connection of a durable subscription: the lines that it has sent and the client has not acknowledged. Thread-safe. */
 final class DurableSession {
-/** The stream pauses at this many unacknowledged lines. */
-static final int UNACKNOWLEDGED_MAX = 4096;
+    /** The stream pauses at this many unacknowledged lines. */
+    static final int UNACKNOWLEDGED_MAX = 4096;
 
-private static final byte[] NO_VALUE = {};
+    private static final byte[] NO_VALUE = {};
 
-private final String prefix = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
-private final SharedKillSwitch killSwitch = KillSwitches.shared("durable-session");
-private final CompletableFuture<Done> ended = new CompletableFuture<>();
-private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
-private final String topic;
-private Consumer<Delivery<?>> processed = delivery -> {};
-private CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.getInstance());
-private CompletionStage<Done> outcome = ended;
-private long sent;
+    private final String prefix = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
+    private final SharedKillSwitch killSwitch = KillSwitches.shared("durable-session");
+    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+    private final Queue<Delivery<byte[]>> unacknowledged = new ArrayDeque<>();
+    private final String topic;
+    private Consumer<Delivery<?>> processed = delivery -> {};
+    private CompletableFuture<Done> room = CompletableFuture.completedFuture(Done.getInstance());
+    private CompletionStage<Done> outcome = ended;
+    private long sent;
 
-DurableSession(String topic) {
-this.topic = topic;
-}
+    DurableSession(String topic) {
+        this.topic = topic;
+    }
 
-String topic() {
-return topic;
-}
+    String topic() {
+        return topic;
+    }
 
-/** Attaches the session to its subscription. */
-Source<SubscriptionEvent, Subscription> attach(Source<SubscriptionEvent, Subscription> events) {
-return events.mapAsync(1, this::number).via(killSwitch.<SubscriptionEvent>flow()).mapMaterializedValue(this::started);
-}
+    /** Attaches the session to its subscription. */
+    Source<SubscriptionEvent, Subscription> attach(Source<SubscriptionEvent, Subscription> events) {
+        return events.mapAsync(1, this::number)
+                .via(killSwitch.<SubscriptionEvent>flow())
+                .mapMaterializedValue(this::started);
+    }
 
-private synchronized Subscription started(Subscription subscription) {
-processed = subscription::acknowledge;
-outcome = subscription.ended();
-outcome.whenComplete((done, failure) -> ended.complete(Done.getInstance()));
-return subscription;
-}
+    private synchronized Subscription started(Subscription subscription) {
+        processed = subscription::acknowledge;
+        outcome = subscription.ended();
+        outcome.whenComplete((done, failure) -> ended.complete(Done.getInstance()));
+        return subscription;
+    }
 
-/** Gives a line its {@code ack} value. Completes when the line may be sent. */
-synchronized CompletionStage<SubscriptionEvent> number(SubscriptionEvent event) {
-Delivery<byte[]> delivery = Objects.requireNonNull(event.delivery());
-unacknowledged.add(delivery instanceof Delivery.Message<byte[]> message ? new Delivery.Message<>(NO_VALUE, message.publisher(), message.number(), message.publishedAt(), Headers.NONE) : delivery);
-sent++;
-SubscriptionEvent numbered = new SubscriptionEvent(event.line().withAck(prefix + sent), delivery);
-if (unacknowledged.size() > UNACKNOWLEDGED_MAX) {
-room = new CompletableFuture<>();
-}
-return room.thenApply(done -> numbered);
-}
+    /** Gives a line its {@code ack} value. Completes when the line may be sent. */
+    synchronized CompletionStage<SubscriptionEvent> number(SubscriptionEvent event) {
+        Delivery<byte[]> delivery = Objects.requireNonNull(event.delivery());
+        unacknowledged.add(
+                delivery instanceof Delivery.Message<byte[]> message
+                        ? new Delivery.Message<>(
+                                NO_VALUE, message.publisher(), message.number(), message.publishedAt(), Headers.NONE)
+                        : delivery);
+        sent++;
+        SubscriptionEvent numbered = new SubscriptionEvent(event.line().withAck(prefix + sent), delivery);
+        if (unacknowledged.size() > UNACKNOWLEDGED_MAX) {
+            room = new CompletableFuture<>();
+        }
+        return room.thenApply(done -> numbered);
+    }
 
-/** Records a line and all earlier ones as processed. Returns false if this session has not sent that line. */
-synchronized boolean acknowledge(String ack) {
-String digits = ack.startsWith(prefix) ? ack.substring(prefix.length()) : "";
-long upTo = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : Long.MAX_VALUE;
-if (upTo > (room.isDone() ? sent : sent - 1)) {
-return false;
-}
-while (sent - unacknowledged.size() < upTo) {
-processed.accept(unacknowledged.remove());
-room.complete(Done.getInstance());
-}
-return true;
-}
+    /** Records a line and all earlier ones as processed. Returns false if this session has not sent that line. */
+    synchronized boolean acknowledge(String ack) {
+        String digits = ack.startsWith(prefix) ? ack.substring(prefix.length()) : "";
+        long upTo = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : Long.MAX_VALUE;
+        if (upTo > (room.isDone() ? sent : sent - 1)) {
+            return false;
+        }
+        while (sent - unacknowledged.size() < upTo) {
+            processed.accept(unacknowledged.remove());
+            room.complete(Done.getInstance());
+        }
+        return true;
+    }
 
-CompletionStage<Done> ended() {
-return ended;
-}
+    CompletionStage<Done> ended() {
+        return ended;
+    }
 
-/** Ends the session. Completes when its name is free and its position is saved, and fails if it cannot be saved. */
-synchronized CompletionStage<Done> end() {
-killSwitch.shutdown();
-CompletionStage<Done> result = outcome;
-return ended.thenCompose(free -> result);
-}
+    /** Ends the session. Completes when its name is free and its position is saved, and fails if it cannot be saved. */
+    synchronized CompletionStage<Done> end() {
+        killSwitch.shutdown();
+        CompletionStage<Done> result = outcome;
+        return ended.thenCompose(free -> result);
+    }
 
-/** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */
-CompletionStage<Done> replace() {
-killSwitch.abort(new OverlayException("another client has subscribed with the same durable name"));
-return ended;
-}
+    /** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */
+    CompletionStage<Done> replace() {
+        killSwitch.abort(new OverlayException("another client has subscribed with the same durable name"));
+        return ended;
+    }
 }

@@ -54,11 +54,13 @@ final class ErrorResponses extends AllDirectives {
     }
 
     /** For a request that no topic token allows. */
-static HttpResponse topicsOnly() {
-return Responses.error(StatusCodes.FORBIDDEN, "a topic token allows only GET and POST /v1/topics/TOPIC/messages, POST /v1/topics/TOPIC/batch and POST /v1/topics/TOPIC/ack");
-}
+    static HttpResponse topicsOnly() {
+        return Responses.error(
+                StatusCodes.FORBIDDEN,
+                "a topic token allows only GET and POST /v1/topics/TOPIC/messages, POST /v1/topics/TOPIC/batch and POST /v1/topics/TOPIC/ack");
+    }
 
-static HttpResponse timeout(HttpRequest request, AdminSettings settings) {
+    static HttpResponse timeout(HttpRequest request, AdminSettings settings) {
         LOG.warn(
                 "{} {} timed out after {}",
                 request.method().value(),
@@ -114,7 +116,7 @@ static HttpResponse timeout(HttpRequest request, AdminSettings settings) {
                         BadRequestException.class,
                         e -> complete(Responses.error(StatusCodes.BAD_REQUEST, String.valueOf(e.getMessage()))))
                 .match(RefusedException.class, e -> complete(e.response()))
-.match(OverlayException.class, e -> complete(conflict(e)))
+                .match(OverlayException.class, e -> complete(conflict(e)))
                 .match(EntityStreamSizeException.class, e -> complete(tooLong()))
                 .match(
                         TimeoutException.class,

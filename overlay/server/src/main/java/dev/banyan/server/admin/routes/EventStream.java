@@ -1,106 +1,120 @@
 package dev.banyan.server.admin.routes;
 
-import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.Optional;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import dev.banyan.overlay.ListenOptions;
-import java.time.Instant;
-import org.apache.pekko.stream.javadsl.Source;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.jspecify.annotations.Nullable;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import dev.banyan.server.admin.json.TopicLine;
-import org.apache.pekko.NotUsed;
 import dev.banyan.overlay.Delivery;
-import org.apache.pekko.util.ByteString;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.server.admin.json.TopicLine;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Writes one subscription as Server-Sent Events. The data of an event is one line of JSON, so no message can alter the framing. Events have no names, so a
  * client's one handler also gets the notices of loss.
  */
 final class EventStream {
 
+    /** Clients wait between this and three times as long, so that they do not all reconnect at once. */
+    private static final int RETRY_MILLIS = 1000;
 
-/** Clients wait between this and three times as long, so that they do not all reconnect at once. */
-private static final int RETRY_MILLIS = 1000;
+    private static final ByteString EVENT_END = ByteString.fromString("\n\n");
 
-private static final ByteString EVENT_END = ByteString.fromString("\n\n");
+    /** Null for a durable subscription, whose position the node keeps. */
+    private final @Nullable ResumePoint point;
 
-/** Null for a durable subscription, whose position the node keeps. */
-private final @Nullable ResumePoint point;
+    private final ListenOptions options;
+    private final boolean resumed;
+    private final boolean interrupted;
 
-private final ListenOptions options;
-private final boolean resumed;
-private final boolean interrupted;
+    /** A position cannot say which last values are still to come, so there are no IDs until all have been sent. */
+    private boolean sendsLastValues;
 
-/** A position cannot say which last values are still to come, so there are no IDs until all have been sent. */
-private boolean sendsLastValues;
+    EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention, Instant lastInterruption) {
+        Instant now = Instant.now();
+        boolean durable = requested.durableName().isPresent();
+        Optional<ResumePoint> last = request.getHeader("Last-Event-ID")
+                .map(HttpHeader::value)
+                .filter(id -> !id.isEmpty() && !durable)
+                .map(id -> ResumePoint.parse(id)
+                        .orElseThrow(() ->
+                                new BadRequestException("the header Last-Event-ID must be the ID of an event, was "
+                                        + BadRequestException.quoted(id))));
+        this.point = durable ? null : last.orElseGet(() -> ResumePoint.of(requested, run, now));
+        this.options = last.map(from ->
+                        from.options(retention).withSlowPolicy(requested.basic().slowPolicy()))
+                .orElse(requested);
+        this.resumed = last.isPresent();
+        this.interrupted = last.isPresent() && last.get().resume(run, now, retention, lastInterruption);
+        this.sendsLastValues = options.startsWithLast();
+    }
 
-EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention, Instant lastInterruption) {
-Instant now = Instant.now();
-boolean durable = requested.durableName().isPresent();
-Optional<ResumePoint> last = request.getHeader("Last-Event-ID").map(HttpHeader::value).filter(id -> !id.isEmpty() && !durable)
-.map(id -> ResumePoint.parse(id).orElseThrow(() -> new BadRequestException("the header Last-Event-ID must be the ID of an event, was " + BadRequestException.quoted(id))));
-this.point = durable ? null : last.orElseGet(() -> ResumePoint.of(requested, run, now));
-this.options = last.map(from -> from.options(retention).withSlowPolicy(requested.basic().slowPolicy())).orElse(requested);
-this.resumed = last.isPresent();
-this.interrupted = last.isPresent() && last.get().resume(run, now, retention, lastInterruption);
-this.sendsLastValues = options.startsWithLast();
-}
+    static boolean isRequested(HttpRequest request) {
+        return request.getHeader("Accept")
+                .filter(accept -> accept.value().contains("text/event-stream"))
+                .isPresent();
+    }
 
-static boolean isRequested(HttpRequest request) {
-return request.getHeader("Accept").filter(accept -> accept.value().contains("text/event-stream")).isPresent();
-}
+    /** The options with which to subscribe. */
+    ListenOptions options() {
+        return options;
+    }
 
-/** The options with which to subscribe. */
-ListenOptions options() {
-return options;
-}
+    Source<ByteString, NotUsed> body(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
+        ByteString retry = ByteString.fromString(
+                "retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS) + "\n\n");
+        ByteString head = interrupted ? retry.concat(encode(SubscriptionEvent.of(TopicLine.interrupted()))) : retry;
+        return events.map(Optional::of)
+                .keepAlive(keepAlive, Optional::empty)
+                .map(event -> event.map(this::encode).orElseGet(this::heartbeat))
+                .prepend(Source.single(head));
+    }
 
-Source<ByteString, NotUsed> body(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
-ByteString retry = ByteString.fromString("retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS) + "\n\n");
-ByteString head = interrupted ? retry.concat(encode(SubscriptionEvent.of(TopicLine.interrupted()))) : retry;
-return events.map(Optional::of)
-.keepAlive(keepAlive, Optional::empty)
-.map(event -> event.map(this::encode).orElseGet(this::heartbeat))
-.prepend(Source.single(head))
-;
-}
+    /** Adds keep-alives of its own, because those of {@link #body} are late while many subscribers are busy. */
+    static HttpResponse response(Source<ByteString, NotUsed> chunks, Duration keepAlive) {
+        Source<ByteString, NotUsed> body =
+                chunks.keepAlive(keepAlive.plusSeconds(1), () -> ByteString.fromString(":\n\n"));
+        return Responses.uncached(HttpResponse.create()
+                        .withEntity(HttpEntities.create(MediaTypes.TEXT_EVENT_STREAM.toContentType(), body)))
+                .addHeader(RawHeader.create("X-Accel-Buffering", "no"));
+    }
 
-/** Adds keep-alives of its own, because those of {@link #body} are late while many subscribers are busy. */
-static HttpResponse response(Source<ByteString, NotUsed> chunks, Duration keepAlive) {
-Source<ByteString, NotUsed> body = chunks.keepAlive(keepAlive.plusSeconds(1), () -> ByteString.fromString(":\n\n"));
-return Responses.uncached(HttpResponse.create().withEntity(HttpEntities.create(MediaTypes.TEXT_EVENT_STREAM.toContentType(), body))).addHeader(RawHeader.create("X-Accel-Buffering", "no"));
-}
+    private ByteString encode(SubscriptionEvent event) {
+        Delivery<byte[]> delivery = event.delivery();
+        String type = event.line().type();
+        if (point != null && delivery != null) {
+            // A resumed subscription passes over all retained publishers again.
+            if (resumed && type.equals(TopicLine.ENDED) && !point.isReading(delivery.publisher())) {
+                return ByteString.emptyByteString();
+            }
+            point.delivered(delivery, Instant.now());
+            sendsLastValues &= !delivery.marksEndOfReplay();
+        } else if (point != null && type.equals(TopicLine.READY)) {
+            point.ready(Instant.now());
+        }
+        // Some clients adopt an ID before the event is complete, so it follows the data.
+        return ByteString.fromString("data: ")
+                .concat(ByteString.fromArrayUnsafe(Responses.bytes(event.line())))
+                .concat(end());
+    }
 
-private ByteString encode(SubscriptionEvent event) {
-Delivery<byte[]> delivery = event.delivery();
-String type = event.line().type();
-if (point != null && delivery != null) {
-// A resumed subscription passes over all retained publishers again.
-if (resumed && type.equals(TopicLine.ENDED) && !point.isReading(delivery.publisher())) {
-return ByteString.emptyByteString();
-}
-point.delivered(delivery, Instant.now());
-sendsLastValues &= !delivery.marksEndOfReplay();
-} else if (point != null && type.equals(TopicLine.READY)) {
-point.ready(Instant.now());
-}
-// Some clients adopt an ID before the event is complete, so it follows the data.
-return ByteString.fromString("data: ").concat(ByteString.fromArrayUnsafe(Responses.bytes(event.line()))).concat(end());
-}
+    private ByteString heartbeat() {
+        if (point != null) {
+            point.tick(Instant.now());
+        }
+        return ByteString.fromString(":").concat(end());
+    }
 
-private ByteString heartbeat() {
-if (point != null) {
-point.tick(Instant.now());
-}
-return ByteString.fromString(":").concat(end());
-}
-
-private ByteString end() {
-return point == null || sendsLastValues ? EVENT_END : ByteString.fromString("\nid: " + point.id() + "\n\n");
-}
+    private ByteString end() {
+        return point == null || sendsLastValues ? EVENT_END : ByteString.fromString("\nid: " + point.id() + "\n\n");
+    }
 }

@@ -30,14 +30,17 @@ final class HttpSettings {
                         "off",
                         "max-connections",
                         // A subscriber may have a second connection for its acknowledgements.
-CONNECTIONS_MAX + PendingConnections.LIMIT + 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX,
+                        CONNECTIONS_MAX
+                                + PendingConnections.LIMIT
+                                + 2 * settings.subscriberLimit()
+                                + PublishRoutes.REQUESTS_MAX,
                         "bind-timeout",
                         millis(BIND_TIMEOUT),
                         "request-timeout",
                         millis(settings.requestTimeout()),
                         "idle-timeout",
                         // The PortGate closes idle connections. Pekko would count a pause of this process as idle time.
-"infinite",
+                        "infinite",
                         "websocket.periodic-keep-alive-max-idle",
                         millis(keepAlive(settings)),
                         "parsing.max-content-length",

@@ -1,94 +1,106 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.function.Supplier;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.HashMap;
-import java.util.ArrayDeque;
-import java.util.function.UnaryOperator;
-import java.util.Map;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.Done;
-import dev.banyan.tree.config.Durations;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import org.apache.pekko.Done;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Executes a request once per key, and gives its result to every repetition. A key is never forgotten before its window has passed. Thread-safe.
  *
  * @param <R> the result of a request
  */
 final class IdempotencyKeys<R> {
-/** Counted from the completion of the first request. */
-static final Duration WINDOW = Duration.ofMinutes(2);
+    /** Counted from the completion of the first request. */
+    static final Duration WINDOW = Duration.ofMinutes(2);
 
-static final int KEYS_MAX = 100_000;
+    static final int KEYS_MAX = 100_000;
 
-private record Execution<R>(String fingerprint, CompletableFuture<R> result) {}
+    private record Execution<R>(String fingerprint, CompletableFuture<R> result) {}
 
-private record Expiry(TopicAccess sender, String key, long atNanos) {}
+    private record Expiry(TopicAccess sender, String key, long atNanos) {}
 
-private final int limit;
-private final SharedBudget budget;
-private final LongSupplier nanoClock;
-private final Map<String, Execution<R>> executions = new HashMap<>();
-private final Queue<Expiry> expiries = new ArrayDeque<>();
+    private final int limit;
+    private final SharedBudget budget;
+    private final LongSupplier nanoClock;
+    private final Map<String, Execution<R>> executions = new HashMap<>();
+    private final Queue<Expiry> expiries = new ArrayDeque<>();
 
-IdempotencyKeys(int limit, LongSupplier nanoClock) {
-this.limit = limit;
-this.budget = new SharedBudget(limit);
-this.nanoClock = nanoClock;
-}
+    IdempotencyKeys(int limit, LongSupplier nanoClock) {
+        this.limit = limit;
+        this.budget = new SharedBudget(limit);
+        this.nanoClock = nanoClock;
+    }
 
-/**
- * Returns the result of the first request with this key.
- *
- * @param fingerprint identifies the content of the request
- * @param request may fail only if it had no effect, because a failure frees the key
- * @param repeated marks the result that a repetition gets
- * @throws RefusedException if the key belongs to other content, or the table is full
- */
-CompletionStage<R> once(TopicAccess sender, String sendersKey, String fingerprint, Supplier<CompletionStage<R>> request, UnaryOperator<R> repeated) {
-String key = sender.namespace() + "\n" + sendersKey;
-CompletableFuture<Done> start = new CompletableFuture<>();
-CompletableFuture<R> result = start.thenCompose(started -> request.get()).whenComplete((value, failure) -> finished(sender, key, failure == null));
-Execution<R> first = register(sender, key, new Execution<>(fingerprint, result));
-if (first == null) {
-start.complete(Done.getInstance());
-return result;
-}
-if (!first.fingerprint().equals(fingerprint)) {
-throw new RefusedException(StatusCodes.UNPROCESSABLE_CONTENT, "this Idempotency-Key was used with another topic, parameter, message or header; use a new key for each request");
-}
-return first.result().thenApply(repeated);
-}
+    /**
+     * Returns the result of the first request with this key.
+     *
+     * @param fingerprint identifies the content of the request
+     * @param request may fail only if it had no effect, because a failure frees the key
+     * @param repeated marks the result that a repetition gets
+     * @throws RefusedException if the key belongs to other content, or the table is full
+     */
+    CompletionStage<R> once(
+            TopicAccess sender,
+            String sendersKey,
+            String fingerprint,
+            Supplier<CompletionStage<R>> request,
+            UnaryOperator<R> repeated) {
+        String key = sender.namespace() + "\n" + sendersKey;
+        CompletableFuture<Done> start = new CompletableFuture<>();
+        CompletableFuture<R> result = start.thenCompose(started -> request.get())
+                .whenComplete((value, failure) -> finished(sender, key, failure == null));
+        Execution<R> first = register(sender, key, new Execution<>(fingerprint, result));
+        if (first == null) {
+            start.complete(Done.getInstance());
+            return result;
+        }
+        if (!first.fingerprint().equals(fingerprint)) {
+            throw new RefusedException(
+                    StatusCodes.UNPROCESSABLE_CONTENT,
+                    "this Idempotency-Key was used with another topic, parameter, message or header; use a new key for each request");
+        }
+        return first.result().thenApply(repeated);
+    }
 
-private synchronized @Nullable Execution<R> register(TopicAccess sender, String key, Execution<R> execution) {
-long now = nanoClock.getAsLong();
-while (!expiries.isEmpty() && now - expiries.element().atNanos() > 0) {
-Expiry expired = expiries.remove();
-executions.remove(expired.key());
-budget.release(expired.sender(), 1);
-}
-Execution<R> first = executions.get(key);
-if (first != null) {
-return first;
-}
-if (!budget.hasRoom(sender, 1)) {
-throw new RefusedException(StatusCodes.SERVICE_UNAVAILABLE, "the limit of " + limit + " idempotency keys in " + Durations.text(WINDOW) + ", or this token's share of it, is reached; retry later, or publish in batches");
-}
-budget.take(sender, 1);
-executions.put(key, execution);
-return null;
-}
+    private synchronized @Nullable Execution<R> register(TopicAccess sender, String key, Execution<R> execution) {
+        long now = nanoClock.getAsLong();
+        while (!expiries.isEmpty() && now - expiries.element().atNanos() > 0) {
+            Expiry expired = expiries.remove();
+            executions.remove(expired.key());
+            budget.release(expired.sender(), 1);
+        }
+        Execution<R> first = executions.get(key);
+        if (first != null) {
+            return first;
+        }
+        if (!budget.hasRoom(sender, 1)) {
+            throw new RefusedException(
+                    StatusCodes.SERVICE_UNAVAILABLE,
+                    "the limit of " + limit + " idempotency keys in " + Durations.text(WINDOW)
+                            + ", or this token's share of it, is reached; retry later, or publish in batches");
+        }
+        budget.take(sender, 1);
+        executions.put(key, execution);
+        return null;
+    }
 
-private synchronized void finished(TopicAccess sender, String key, boolean executed) {
-if (executed) {
-expiries.add(new Expiry(sender, key, nanoClock.getAsLong() + WINDOW.toNanos()));
-} else {
-executions.remove(key);
-budget.release(sender, 1);
-}
-}
+    private synchronized void finished(TopicAccess sender, String key, boolean executed) {
+        if (executed) {
+            expiries.add(new Expiry(sender, key, nanoClock.getAsLong() + WINDOW.toNanos()));
+        } else {
+            executions.remove(key);
+            budget.release(sender, 1);
+        }
+    }
 }

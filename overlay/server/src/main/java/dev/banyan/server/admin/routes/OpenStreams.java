@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.routes;
 
-import org.apache.pekko.http.javadsl.model.headers.Connection;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
@@ -18,6 +17,7 @@ import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.Connection;
 import org.apache.pekko.http.javadsl.model.ws.BinaryMessage;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
@@ -44,7 +44,7 @@ final class OpenStreams extends AllDirectives {
     private final Materializer materializer;
     private final Duration messageTimeout;
     private final int limit;
-private final String refusal;
+    private final String refusal;
     private final AtomicInteger open = new AtomicInteger();
 
     /** When a stream was last requested or ended. */
@@ -54,16 +54,20 @@ private final String refusal;
     private final Map<Object, CompletableFuture<Done>> openWebSockets = new ConcurrentHashMap<>();
 
     OpenStreams(ActorSystem<?> system, AdminSettings settings) {
-this(system, settings, settings.streamLimit(), "streams (subscriptions, publishers, uploads and downloads) is reached; close one, or raise banyan.admin.stream-limit");
-}
+        this(
+                system,
+                settings,
+                settings.streamLimit(),
+                "streams (subscriptions, publishers, uploads and downloads) is reached; close one, or raise banyan.admin.stream-limit");
+    }
 
-/** Creates a separate limit, whose error message ends with {@code refusal}. */
-OpenStreams(ActorSystem<?> system, AdminSettings settings, int limit, String refusal) {
+    /** Creates a separate limit, whose error message ends with {@code refusal}. */
+    OpenStreams(ActorSystem<?> system, AdminSettings settings, int limit, String refusal) {
         this.system = system;
         this.materializer = Materializer.matFromSystem(system);
         this.messageTimeout = settings.requestTimeout();
         this.limit = limit;
-this.refusal = refusal;
+        this.refusal = refusal;
     }
 
     /** Returns the stream, or status 503 if the limit is reached. */
@@ -72,11 +76,11 @@ this.refusal = refusal;
         return open.get() < limit
                 ? stream.get()
                 : complete(Responses.error(
-                        StatusCodes.SERVICE_UNAVAILABLE,
-                        "the limit of " + limit + " concurrent " + refusal).addHeader(Connection.create("close")));
-}
+                                StatusCodes.SERVICE_UNAVAILABLE, "the limit of " + limit + " concurrent " + refusal)
+                        .addHeader(Connection.create("close")));
+    }
 
-/** For {@code watchTermination}: counts the stream while it runs. */
+    /** For {@code watchTermination}: counts the stream while it runs. */
     <T> T counted(T materialized, CompletionStage<Done> end) {
         open.incrementAndGet();
         end.whenComplete((done, failure) -> {

@@ -1,109 +1,122 @@
 package dev.banyan.server.admin.routes;
 
-import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
-import java.util.List;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Receipt;
 import java.util.ArrayDeque;
-import dev.banyan.overlay.OverlayException;
 import java.util.ArrayList;
-import java.util.function.Function;
+import java.util.List;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
 /** Feeds batches to one publisher, in order and without overflowing its buffer. The number of batches is bounded by {@link PublishRoutes}. Thread-safe. */
 final class PublishQueue {
-/**
- * The result of a batch whose publication has begun.
- *
- * @param receipts of the messages before the first that failed
- * @param failure if present, the other messages may or may not be delivered
- */
-record Outcome(List<Receipt> receipts, Optional<Throwable> failure) {}
+    /**
+     * The result of a batch whose publication has begun.
+     *
+     * @param receipts of the messages before the first that failed
+     * @param failure if present, the other messages may or may not be delivered
+     */
+    record Outcome(List<Receipt> receipts, Optional<Throwable> failure) {}
 
-private static final class Batch {
-final TopicAccess sender;
-final List<PostedMessage> messages;
-final List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
-final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+    private static final class Batch {
+        final TopicAccess sender;
+        final List<PostedMessage> messages;
+        final List<CompletableFuture<Receipt>> receipts = new ArrayList<>();
+        final CompletableFuture<Outcome> outcome = new CompletableFuture<>();
 
-Batch(TopicAccess sender, List<PostedMessage> messages) {
-this.sender = sender;
-this.messages = messages;
-}
-}
+        Batch(TopicAccess sender, List<PostedMessage> messages) {
+            this.sender = sender;
+            this.messages = messages;
+        }
+    }
 
-private final Function<PostedMessage, CompletionStage<Receipt>> publisher;
-private final int bufferBytes;
-private final int overheadBytes;
-private final Executor callbacks;
-private final Queue<Batch> waiting = new ArrayDeque<>();
-private long unacknowledgedBytes;
+    private final Function<PostedMessage, CompletionStage<Receipt>> publisher;
+    private final int bufferBytes;
+    private final int overheadBytes;
+    private final Executor callbacks;
+    private final Queue<Batch> waiting = new ArrayDeque<>();
+    private long unacknowledgedBytes;
 
-/**
- * Creates an empty queue.
- *
- * @param overheadBytes what the publisher may add to each message
- * @param callbacks must not run a task on the calling thread
- */
-PublishQueue(Function<PostedMessage, CompletionStage<Receipt>> publisher, int bufferBytes, int overheadBytes, Executor callbacks) {
-this.publisher = publisher;
-this.bufferBytes = bufferBytes;
-this.overheadBytes = overheadBytes;
-this.callbacks = callbacks;
-}
+    /**
+     * Creates an empty queue.
+     *
+     * @param overheadBytes what the publisher may add to each message
+     * @param callbacks must not run a task on the calling thread
+     */
+    PublishQueue(
+            Function<PostedMessage, CompletionStage<Receipt>> publisher,
+            int bufferBytes,
+            int overheadBytes,
+            Executor callbacks) {
+        this.publisher = publisher;
+        this.bufferBytes = bufferBytes;
+        this.overheadBytes = overheadBytes;
+        this.callbacks = callbacks;
+    }
 
-/** Publishes one or more messages with consecutive numbers. The stage fails only if none of them was published. */
-synchronized CompletionStage<Outcome> add(TopicAccess sender, List<PostedMessage> messages) {
-Batch batch = new Batch(sender, messages);
-waiting.add(batch);
-pump();
-return batch.outcome;
-}
+    /** Publishes one or more messages with consecutive numbers. The stage fails only if none of them was published. */
+    synchronized CompletionStage<Outcome> add(TopicAccess sender, List<PostedMessage> messages) {
+        Batch batch = new Batch(sender, messages);
+        waiting.add(batch);
+        pump();
+        return batch.outcome;
+    }
 
-private void pump() {
-while (!waiting.isEmpty()) {
-Batch batch = waiting.element();
-Optional<RefusedException> refusal = batch.sender.refusal();
-if (refusal.isPresent() && batch.receipts.isEmpty()) {
-waiting.remove();
-callbacks.execute(() -> batch.outcome.completeExceptionally(refusal.get()));
-continue;
-}
-PostedMessage message = batch.messages.get(batch.receipts.size());
-int bytes = message.bytes() + overheadBytes;
-if (unacknowledgedBytes > 0 && unacknowledgedBytes + bytes > bufferBytes) {
-return;
-}
-unacknowledgedBytes += bytes;
-CompletableFuture<Receipt> receipt = publisher.apply(message).toCompletableFuture();
-batch.receipts.add(receipt);
-if (batch.receipts.size() == batch.messages.size() || receipt.isCompletedExceptionally()) {
-finish(waiting.remove(), Optional.empty());
-}
-var unused = receipt.whenCompleteAsync((acknowledged, failure) -> settled(bytes, failure), callbacks);
-}
-}
+    private void pump() {
+        while (!waiting.isEmpty()) {
+            Batch batch = waiting.element();
+            Optional<RefusedException> refusal = batch.sender.refusal();
+            if (refusal.isPresent() && batch.receipts.isEmpty()) {
+                waiting.remove();
+                callbacks.execute(() -> batch.outcome.completeExceptionally(refusal.get()));
+                continue;
+            }
+            PostedMessage message = batch.messages.get(batch.receipts.size());
+            int bytes = message.bytes() + overheadBytes;
+            if (unacknowledgedBytes > 0 && unacknowledgedBytes + bytes > bufferBytes) {
+                return;
+            }
+            unacknowledgedBytes += bytes;
+            CompletableFuture<Receipt> receipt = publisher.apply(message).toCompletableFuture();
+            batch.receipts.add(receipt);
+            if (batch.receipts.size() == batch.messages.size() || receipt.isCompletedExceptionally()) {
+                finish(waiting.remove(), Optional.empty());
+            }
+            var unused = receipt.whenCompleteAsync((acknowledged, failure) -> settled(bytes, failure), callbacks);
+        }
+    }
 
-/** A failure ends the waiting batches too, which would otherwise time out one after the other. */
-private synchronized void settled(int bytes, @Nullable Throwable failure) {
-unacknowledgedBytes -= bytes;
-while (failure != null && !waiting.isEmpty()) {
-Batch batch = waiting.remove();
-if (batch.receipts.isEmpty()) {
-OverlayException refusal = new OverlayException("nothing was published, because an earlier request failed: " + ErrorResponses.cause(failure).getMessage());
-callbacks.execute(() -> batch.outcome.completeExceptionally(refusal));
-} else {
-finish(batch, Optional.of(failure));
-}
-}
-pump();
-}
+    /** A failure ends the waiting batches too, which would otherwise time out one after the other. */
+    private synchronized void settled(int bytes, @Nullable Throwable failure) {
+        unacknowledgedBytes -= bytes;
+        while (failure != null && !waiting.isEmpty()) {
+            Batch batch = waiting.remove();
+            if (batch.receipts.isEmpty()) {
+                OverlayException refusal =
+                        new OverlayException("nothing was published, because an earlier request failed: "
+                                + ErrorResponses.cause(failure).getMessage());
+                callbacks.execute(() -> batch.outcome.completeExceptionally(refusal));
+            } else {
+                finish(batch, Optional.of(failure));
+            }
+        }
+        pump();
+    }
 
-private void finish(Batch batch, Optional<Throwable> aborted) {
-var unused = CompletableFuture.allOf(batch.receipts.toArray(CompletableFuture<?>[]::new)).whenCompleteAsync((done, failure) -> batch.outcome.complete(new Outcome(
-batch.receipts.stream().takeWhile(receipt -> !receipt.isCompletedExceptionally()).map(CompletableFuture::join).toList(),
-Optional.ofNullable(failure).or(() -> aborted).map(ErrorResponses::cause))), callbacks);
-}
+    private void finish(Batch batch, Optional<Throwable> aborted) {
+        var unused = CompletableFuture.allOf(batch.receipts.toArray(CompletableFuture<?>[]::new))
+                .whenCompleteAsync(
+                        (done, failure) -> batch.outcome.complete(new Outcome(
+                                batch.receipts.stream()
+                                        .takeWhile(receipt -> !receipt.isCompletedExceptionally())
+                                        .map(CompletableFuture::join)
+                                        .toList(),
+                                Optional.ofNullable(failure).or(() -> aborted).map(ErrorResponses::cause))),
+                        callbacks);
+    }
 }

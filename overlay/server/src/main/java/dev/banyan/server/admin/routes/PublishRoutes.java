@@ -1,149 +1,174 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.function.Supplier;
-import org.apache.pekko.http.javadsl.model.HttpResponse;
-import java.util.concurrent.CompletableFuture;
-import java.util.TreeMap;
-import java.util.Base64;
-import org.apache.pekko.http.javadsl.model.headers.RawHeader;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
-import java.util.function.Consumer;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import dev.banyan.overlay.digest.Sha256;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
-import java.security.MessageDigest;
-import dev.banyan.server.admin.json.PostReceipt;
-import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
-import dev.banyan.overlay.Ack;
-import dev.banyan.overlay.Delivery;
-import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Receipt;
-import dev.banyan.overlay.SlowPolicy;
-import dev.banyan.overlay.SubscribeOptions;
-import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.json.PostReceipt;
 import dev.banyan.server.admin.json.PublishReport;
-import dev.banyan.server.admin.json.TopicLine;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.japi.Pair;
+import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** The routes that publish: a POST request with one message or a batch, and a WebSocket with back-pressure. */
 final class PublishRoutes extends AllDirectives {
-/** Maximum number of POST requests in progress. */
-static final int REQUESTS_MAX = 256;
+    /** Maximum number of POST requests in progress. */
+    static final int REQUESTS_MAX = 256;
 
-/** Maximum total size of their bodies. A single request may exceed it. */
-private static final long BODY_BYTES_MAX = 64L << 20;
+    /** Maximum total size of their bodies. A single request may exceed it. */
+    private static final long BODY_BYTES_MAX = 64L << 20;
 
-private static final int KEY_LENGTH_MAX = 255;
+    private static final int KEY_LENGTH_MAX = 255;
 
-/** Maximum number of acknowledgements that are batched into one message. */
-private static final int RECEIPTS_MAX = 256;
+    /** Maximum number of acknowledgements that are batched into one message. */
+    private static final int RECEIPTS_MAX = 256;
 
-private final ActorSystem<?> system;
-private final AdminSettings settings;
-private final AdminBackend backend;
-private final OpenStreams streams;
-private final TopicGateway gateway;
-private final SharedBudget requests = new SharedBudget(REQUESTS_MAX);
-private final SharedBudget bodyBytes = new SharedBudget(BODY_BYTES_MAX);
+    private final ActorSystem<?> system;
+    private final AdminSettings settings;
+    private final AdminBackend backend;
+    private final OpenStreams streams;
+    private final TopicGateway gateway;
+    private final SharedBudget requests = new SharedBudget(REQUESTS_MAX);
+    private final SharedBudget bodyBytes = new SharedBudget(BODY_BYTES_MAX);
 
-PublishRoutes(ActorSystem<?> system, AdminSettings settings, AdminBackend backend, OpenStreams streams, TopicGateway gateway) {
-this.system = system;
-this.settings = settings;
-this.backend = backend;
-this.streams = streams;
-this.gateway = gateway;
-}
+    PublishRoutes(
+            ActorSystem<?> system,
+            AdminSettings settings,
+            AdminBackend backend,
+            OpenStreams streams,
+            TopicGateway gateway) {
+        this.system = system;
+        this.settings = settings;
+        this.backend = backend;
+        this.streams = streams;
+        this.gateway = gateway;
+    }
 
-/**
- * Publishes the body of a request, and responds with the receipt.
- *
- * @param hold keeps the silent connection open until a stage completes
- */
-Route post(HttpRequest request, TopicAccess access, PublishTarget target, boolean batch, Consumer<CompletionStage<?>> hold) {
-access.checkPublish(target.topic());
-int max = backend.messageBytesMax();
-long bytes = request.entity().getContentLengthOption().orElse(max);
-if (bytes > max) {
-throw tooLarge();
-}
-return withoutRequestTimeout(() -> {
-admit(access, bytes);
-CompletionStage<HttpResponse> response = CompletableFuture.completedFuture(request.entity())
-.thenCompose(entity -> entity.withSizeLimit(max).toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system))
-.exceptionallyCompose(failure -> CompletableFuture.failedStage(ErrorResponses.cause(failure) instanceof EntityStreamSizeException ? tooLarge() : failure))
-.thenComposeAsync(body -> publishOnce(request, access, target, batch, body.getData()), system.executionContext())
-.whenComplete((done, failure) -> release(access, bytes));
-hold.accept(response);
-return onSuccess(response, this::complete);
-});
-}
+    /**
+     * Publishes the body of a request, and responds with the receipt.
+     *
+     * @param hold keeps the silent connection open until a stage completes
+     */
+    Route post(
+            HttpRequest request,
+            TopicAccess access,
+            PublishTarget target,
+            boolean batch,
+            Consumer<CompletionStage<?>> hold) {
+        access.checkPublish(target.topic());
+        int max = backend.messageBytesMax();
+        long bytes = request.entity().getContentLengthOption().orElse(max);
+        if (bytes > max) {
+            throw tooLarge();
+        }
+        return withoutRequestTimeout(() -> {
+            admit(access, bytes);
+            CompletionStage<HttpResponse> response = CompletableFuture.completedFuture(request.entity())
+                    .thenCompose(entity -> entity.withSizeLimit(max)
+                            .toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedStage(
+                            ErrorResponses.cause(failure) instanceof EntityStreamSizeException ? tooLarge() : failure))
+                    .thenComposeAsync(
+                            body -> publishOnce(request, access, target, batch, body.getData()),
+                            system.executionContext())
+                    .whenComplete((done, failure) -> release(access, bytes));
+            hold.accept(response);
+            return onSuccess(response, this::complete);
+        });
+    }
 
-private CompletionStage<HttpResponse> publishOnce(HttpRequest request, TopicAccess access, PublishTarget target, boolean batch, ByteString body) {
-List<PostedMessage> messages = batch ? PostedMessage.batch(request, body) : PostedMessage.single(request, body);
-if (messages.stream().mapToLong(PostedMessage::bytes).sum() > backend.messageBytesMax()) {
-throw tooLarge();
-}
-Supplier<CompletionStage<HttpResponse>> publish = () -> gateway.publishers.publish(access, target, messages).thenApply(outcome -> response(outcome, target));
-String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
-if (key == null) {
-return publish.get();
-}
-if (key.isEmpty() || key.length() > KEY_LENGTH_MAX) {
-throw new BadRequestException("an Idempotency-Key must have 1 to " + KEY_LENGTH_MAX + " characters, was " + key.length());
-}
-MessageDigest digest = Sha256.create();
-digest.update(Responses.bytes(List.of(target.toString(), batch, PostedMessage.headersOf(request).toString())));
-body.getByteBuffers().forEach(digest::update);
-return gateway.keys.once(access, key, Base64.getEncoder().encodeToString(digest.digest()), publish, first -> first.addHeader(RawHeader.create("Idempotent-Replayed", "true")));
-}
+    private CompletionStage<HttpResponse> publishOnce(
+            HttpRequest request, TopicAccess access, PublishTarget target, boolean batch, ByteString body) {
+        List<PostedMessage> messages = batch ? PostedMessage.batch(request, body) : PostedMessage.single(request, body);
+        if (messages.stream().mapToLong(PostedMessage::bytes).sum() > backend.messageBytesMax()) {
+            throw tooLarge();
+        }
+        Supplier<CompletionStage<HttpResponse>> publish = () ->
+                gateway.publishers.publish(access, target, messages).thenApply(outcome -> response(outcome, target));
+        String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
+        if (key == null) {
+            return publish.get();
+        }
+        if (key.isEmpty() || key.length() > KEY_LENGTH_MAX) {
+            throw new BadRequestException(
+                    "an Idempotency-Key must have 1 to " + KEY_LENGTH_MAX + " characters, was " + key.length());
+        }
+        MessageDigest digest = Sha256.create();
+        digest.update(Responses.bytes(List.<Object>of(
+                target.toString(), batch, PostedMessage.headersOf(request).toString())));
+        body.getByteBuffers().forEach(digest::update);
+        return gateway.keys.once(
+                access,
+                key,
+                Base64.getEncoder().encodeToString(digest.digest()),
+                publish,
+                first -> first.addHeader(RawHeader.create("Idempotent-Replayed", "true")));
+    }
 
-private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target) {
-return outcome.failure()
-.map(failure -> Responses.json(StatusCodes.GATEWAY_TIMEOUT, new TreeMap<>(Map.of("error", String.valueOf(failure.getMessage()), "acknowledged", outcome.receipts().size()))))
-.orElseGet(() -> Responses.json(StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies())));
-}
+    private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target) {
+        return outcome.failure()
+                .map(failure -> Responses.json(
+                        StatusCodes.GATEWAY_TIMEOUT,
+                        new TreeMap<>(Map.<String, Object>of(
+                                "error",
+                                String.valueOf(failure.getMessage()),
+                                "acknowledged",
+                                outcome.receipts().size()))))
+                .orElseGet(() -> Responses.json(StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies())));
+    }
 
-private synchronized void admit(TopicAccess access, long bytes) {
-if (!requests.hasRoom(access, 1) || !bodyBytes.hasRoom(access, bytes)) {
-throw new RefusedException(StatusCodes.SERVICE_UNAVAILABLE, "nothing was published, because the limit of " + REQUESTS_MAX + " requests or " + BODY_BYTES_MAX + " bytes in progress, or this token's share of it, is reached; retry later");
-}
-requests.take(access, 1);
-bodyBytes.take(access, bytes);
-}
+    private synchronized void admit(TopicAccess access, long bytes) {
+        if (!requests.hasRoom(access, 1) || !bodyBytes.hasRoom(access, bytes)) {
+            throw new RefusedException(
+                    StatusCodes.SERVICE_UNAVAILABLE,
+                    "nothing was published, because the limit of " + REQUESTS_MAX + " requests or " + BODY_BYTES_MAX
+                            + " bytes in progress, or this token's share of it, is reached; retry later");
+        }
+        requests.take(access, 1);
+        bodyBytes.take(access, bytes);
+    }
 
-private synchronized void release(TopicAccess access, long bytes) {
-requests.release(access, 1);
-bodyBytes.release(access, bytes);
-}
+    private synchronized void release(TopicAccess access, long bytes) {
+        requests.release(access, 1);
+        bodyBytes.release(access, bytes);
+    }
 
-private RefusedException tooLarge() {
-return new RefusedException(StatusCodes.PAYLOAD_TOO_LARGE, "the body, or the sum of its messages with their headers, exceeds " + backend.messageBytesMax() + " bytes, a quarter of banyan.live.window; split it, or send it as a file");
-}
+    private RefusedException tooLarge() {
+        return new RefusedException(
+                StatusCodes.PAYLOAD_TOO_LARGE,
+                "the body, or the sum of its messages with their headers, exceeds " + backend.messageBytesMax()
+                        + " bytes, a quarter of banyan.live.window; split it, or send it as a file");
+    }
 
-/** Publishes each binary message of a WebSocket until the end marker. */
-Route socket(PublishTarget target) {
-Flow<byte[], Receipt, NotUsed> publisher = backend.publish(target.topic(), target.options(), target.requirement());
-AtomicLong published = new AtomicLong();
+    /** Publishes each binary message of a WebSocket until the end marker. */
+    Route socket(PublishTarget target) {
+        Flow<byte[], Receipt, NotUsed> publisher =
+                backend.publish(target.topic(), target.options(), target.requirement());
+        AtomicLong published = new AtomicLong();
         Flow<Message, Message, NotUsed> flow = streams.messages(this::checked)
                 .map(ByteString::toArray)
                 .via(publisher)
@@ -151,7 +176,10 @@ AtomicLong published = new AtomicLong();
                     published.set(receipt.number());
                     return receipt;
                 })
-                .via(target.isConfirmed() ? reports(target.copies()) : Flow.<Receipt>create().mapConcat(receipt -> List.of()))
+                .via(
+                        target.isConfirmed()
+                                ? reports(target.copies())
+                                : Flow.<Receipt>create().mapConcat(receipt -> List.of()))
                 .concatLazy(Source.lazySource(() -> Source.single(PublishReport.published(published.get()))))
                 .recover(OpenStreams.failed(PublishReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
@@ -177,5 +205,4 @@ AtomicLong published = new AtomicLong();
         }
         return bytes;
     }
-
-    }
+}

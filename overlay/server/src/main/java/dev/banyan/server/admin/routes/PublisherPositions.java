@@ -1,148 +1,173 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.HashMap;
-import java.util.ArrayList;
 import dev.banyan.overlay.PublisherId;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
-import java.util.Base64;
 import java.util.stream.IntStream;
-import java.nio.charset.StandardCharsets;
+
 /**
  * How far a subscriber has read each publisher, in a text of bounded length. Consecutive closed publishers of one node share an entry. When there is no room, the
  * entry that has been unchanged for longest is dropped. Not thread-safe.
  */
 final class PublisherPositions {
-private static final int LENGTH_MAX = 950;
-private static final int PUBLISHERS_MAX = 4096;
-private static final int RADIX = Character.MAX_RADIX;
+    private static final int LENGTH_MAX = 950;
+    private static final int PUBLISHERS_MAX = 4096;
+    private static final int RADIX = Character.MAX_RADIX;
 
-/** The position of a publisher that has been read to its end. */
-private static final long CLOSED = 0;
+    /** The position of a publisher that has been read to its end. */
+    private static final long CLOSED = 0;
 
-private static final long BEYOND_ANY_MESSAGE = Long.MAX_VALUE / 2;
+    private static final long BEYOND_ANY_MESSAGE = Long.MAX_VALUE / 2;
 
-private record Incarnation(String node, long life) {}
+    private record Incarnation(String node, long life) {}
 
-/** The publishers {@code first} to {@code last} of one incarnation. */
-private record Range(Incarnation owner, int first, int last, long position) {
-boolean contains(PublisherId publisher, int offset) {
-long number = (long) publisher.number() + offset;
-return first <= number && number <= last && owner.life() == publisher.life() && owner.node().equals(publisher.node());
-}
-}
+    /** The publishers {@code first} to {@code last} of one incarnation. */
+    private record Range(Incarnation owner, int first, int last, long position) {
+        boolean contains(PublisherId publisher, int offset) {
+            long number = (long) publisher.number() + offset;
+            return first <= number
+                    && number <= last
+                    && owner.life() == publisher.life()
+                    && owner.node().equals(publisher.node());
+        }
+    }
 
-/** The most recently changed first. */
-private final List<Range> ranges = new ArrayList<>();
+    /** The most recently changed first. */
+    private final List<Range> ranges = new ArrayList<>();
 
-private boolean incomplete;
+    private boolean incomplete;
 
-/** Whether an entry has been dropped. */
-boolean isIncomplete() {
-return incomplete;
-}
+    /** Whether an entry has been dropped. */
+    boolean isIncomplete() {
+        return incomplete;
+    }
 
-boolean isOpen(PublisherId publisher) {
-return ranges.stream().anyMatch(range -> range.position() != CLOSED && range.contains(publisher, 0));
-}
+    boolean isOpen(PublisherId publisher) {
+        return ranges.stream().anyMatch(range -> range.position() != CLOSED && range.contains(publisher, 0));
+    }
 
-void advance(PublisherId publisher, long number) {
-ranges.removeIf(range -> range.position() != CLOSED && range.contains(publisher, 0));
-ranges.add(0, new Range(new Incarnation(publisher.node(), publisher.life()), publisher.number(), publisher.number(), number));
-}
+    void advance(PublisherId publisher, long number) {
+        ranges.removeIf(range -> range.position() != CLOSED && range.contains(publisher, 0));
+        ranges.add(
+                0,
+                new Range(
+                        new Incarnation(publisher.node(), publisher.life()),
+                        publisher.number(),
+                        publisher.number(),
+                        number));
+    }
 
-void close(PublisherId publisher) {
-int first = publisher.number();
-int last = first;
-for (Iterator<Range> all = ranges.iterator(); all.hasNext(); ) {
-Range range = all.next();
-if (range.contains(publisher, 0) || (range.position() == CLOSED && (range.contains(publisher, -1) || range.contains(publisher, 1)))) {
-first = Math.min(first, range.first());
-last = Math.max(last, range.last());
-all.remove();
-}
-}
-// Leaves room for the other entries.
-int kept = Math.max(first, last - PUBLISHERS_MAX / 2);
-incomplete |= kept > first;
-ranges.add(0, new Range(new Incarnation(publisher.node(), publisher.life()), kept, last, CLOSED));
-}
+    void close(PublisherId publisher) {
+        int first = publisher.number();
+        int last = first;
+        for (Iterator<Range> all = ranges.iterator(); all.hasNext(); ) {
+            Range range = all.next();
+            if (range.contains(publisher, 0)
+                    || (range.position() == CLOSED
+                            && (range.contains(publisher, -1) || range.contains(publisher, 1)))) {
+                first = Math.min(first, range.first());
+                last = Math.max(last, range.last());
+                all.remove();
+            }
+        }
+        // Leaves room for the other entries.
+        int kept = Math.max(first, last - PUBLISHERS_MAX / 2);
+        incomplete |= kept > first;
+        ranges.add(0, new Range(new Incarnation(publisher.node(), publisher.life()), kept, last, CLOSED));
+    }
 
-/** Returns the argument for {@link dev.banyan.overlay.ListenOptions#after}. */
-Map<PublisherId, Long> processed() {
-Map<PublisherId, Long> processed = new HashMap<>();
-for (Range range : ranges) {
-IntStream.rangeClosed(range.first(), range.last()).forEach(number -> processed.putIfAbsent(new PublisherId(range.owner().node(), range.owner().life(), number), range.position() == CLOSED ? BEYOND_ANY_MESSAGE : range.position()));
-}
-return processed;
-}
+    /** Returns the argument for {@link dev.banyan.overlay.ListenOptions#after}. */
+    Map<PublisherId, Long> processed() {
+        Map<PublisherId, Long> processed = new HashMap<>();
+        for (Range range : ranges) {
+            IntStream.rangeClosed(range.first(), range.last())
+                    .forEach(number -> processed.putIfAbsent(
+                            new PublisherId(range.owner().node(), range.owner().life(), number),
+                            range.position() == CLOSED ? BEYOND_ANY_MESSAGE : range.position()));
+        }
+        return processed;
+    }
 
-/**
- * Drops the entries that do not fit, and encodes the rest. After a flag for dropped entries, each is {@code ~FIRST.FURTHER.POSITION.OWNER}. An owner is {@code
- * LIFE.NODE} the first time, and its index afterwards.
- */
-String encode() {
-StringBuilder text = new StringBuilder();
-List<Incarnation> owners = new ArrayList<>();
-int publishers = 0;
-for (int i = 0; i < ranges.size(); i++) {
-Range range = ranges.get(i);
-int further = range.last() - range.first();
-String entry = "~" + digits(range.first()) + "." + digits(further) + "." + digits(range.position()) + "." + reference(range.owner(), owners);
-publishers += further + 1;
-if (text.length() + entry.length() > LENGTH_MAX || publishers > PUBLISHERS_MAX) {
-ranges.subList(i, ranges.size()).clear();
-incomplete = true;
-break;
-}
-text.append(entry);
-}
-return (incomplete ? "1" : "0") + text;
-}
+    /**
+     * Drops the entries that do not fit, and encodes the rest. After a flag for dropped entries, each is {@code ~FIRST.FURTHER.POSITION.OWNER}. An owner is {@code
+     * LIFE.NODE} the first time, and its index afterwards.
+     */
+    String encode() {
+        StringBuilder text = new StringBuilder();
+        List<Incarnation> owners = new ArrayList<>();
+        int publishers = 0;
+        for (int i = 0; i < ranges.size(); i++) {
+            Range range = ranges.get(i);
+            int further = range.last() - range.first();
+            String entry = "~" + digits(range.first()) + "." + digits(further) + "." + digits(range.position()) + "."
+                    + reference(range.owner(), owners);
+            publishers += further + 1;
+            if (text.length() + entry.length() > LENGTH_MAX || publishers > PUBLISHERS_MAX) {
+                ranges.subList(i, ranges.size()).clear();
+                incomplete = true;
+                break;
+            }
+            text.append(entry);
+        }
+        return (incomplete ? "1" : "0") + text;
+    }
 
-private static String reference(Incarnation owner, List<Incarnation> known) {
-int index = known.indexOf(owner);
-if (index >= 0) {
-return digits(index);
-}
-known.add(owner);
-return digits(owner.life()) + "." + Base64.getUrlEncoder().withoutPadding().encodeToString(owner.node().getBytes(StandardCharsets.UTF_8));
-}
+    private static String reference(Incarnation owner, List<Incarnation> known) {
+        int index = known.indexOf(owner);
+        if (index >= 0) {
+            return digits(index);
+        }
+        known.add(owner);
+        return digits(owner.life()) + "."
+                + Base64.getUrlEncoder()
+                        .withoutPadding()
+                        .encodeToString(owner.node().getBytes(StandardCharsets.UTF_8));
+    }
 
-/** Reads the result of {@link #encode}, and throws an {@link IllegalArgumentException} for any other text. */
-static PublisherPositions decode(String text) {
-PublisherPositions positions = new PublisherPositions();
-List<Incarnation> owners = new ArrayList<>();
-String[] entries = text.split("~", -1);
-positions.incomplete = entries[0].equals("1");
-for (int i = 1; i < entries.length; i++) {
-String[] fields = entries[i].split("\\.", -1);
-require(fields.length == 4 || fields.length == 5);
-if (fields.length == 5) {
-owners.add(new Incarnation(new String(Base64.getUrlDecoder().decode(fields[4]), StandardCharsets.UTF_8), Long.parseLong(fields[3], RADIX)));
-}
-int owner = fields.length == 5 ? owners.size() - 1 : (int) number(fields[3], owners.size() - 1L);
-int first = (int) number(fields[0], Integer.MAX_VALUE - PUBLISHERS_MAX);
-positions.ranges.add(new Range(owners.get(owner), first, first + (int) number(fields[1], PUBLISHERS_MAX), number(fields[2], BEYOND_ANY_MESSAGE)));
-}
-require(positions.encode().equals(text));
-return positions;
-}
+    /** Reads the result of {@link #encode}, and throws an {@link IllegalArgumentException} for any other text. */
+    static PublisherPositions decode(String text) {
+        PublisherPositions positions = new PublisherPositions();
+        List<Incarnation> owners = new ArrayList<>();
+        String[] entries = text.split("~", -1);
+        positions.incomplete = entries[0].equals("1");
+        for (int i = 1; i < entries.length; i++) {
+            String[] fields = entries[i].split("\\.", -1);
+            require(fields.length == 4 || fields.length == 5);
+            if (fields.length == 5) {
+                owners.add(new Incarnation(
+                        new String(Base64.getUrlDecoder().decode(fields[4]), StandardCharsets.UTF_8),
+                        Long.parseLong(fields[3], RADIX)));
+            }
+            int owner = fields.length == 5 ? owners.size() - 1 : (int) number(fields[3], owners.size() - 1L);
+            int first = (int) number(fields[0], Integer.MAX_VALUE - PUBLISHERS_MAX);
+            positions.ranges.add(new Range(
+                    owners.get(owner),
+                    first,
+                    first + (int) number(fields[1], PUBLISHERS_MAX),
+                    number(fields[2], BEYOND_ANY_MESSAGE)));
+        }
+        require(positions.encode().equals(text));
+        return positions;
+    }
 
-static String digits(long number) {
-return Long.toString(number, RADIX);
-}
+    static String digits(long number) {
+        return Long.toString(number, RADIX);
+    }
 
-static long number(String digits, long max) {
-long number = Long.parseLong(digits, RADIX);
-require(number >= 0 && number <= max);
-return number;
-}
+    static long number(String digits, long max) {
+        long number = Long.parseLong(digits, RADIX);
+        require(number >= 0 && number <= max);
+        return number;
+    }
 
-private static void require(boolean condition) {
-if (!condition) {
-throw new IllegalArgumentException("malformed positions");
-}
-}
+    private static void require(boolean condition) {
+        if (!condition) {
+            throw new IllegalArgumentException("malformed positions");
+        }
+    }
 }

@@ -1,27 +1,37 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.function.Function;
-import java.util.Optional;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
 /** The query parameters of a request. An invalid value causes a {@link BadRequestException}. */
 record QueryParameters(Map<String, List<String>> values) {
-Optional<String> text(String name) {
-return Optional.ofNullable(values.get(name)).map(given -> given.get(0));
-}
+    Optional<String> text(String name) {
+        return Optional.ofNullable(values.get(name)).map(given -> given.get(0));
+    }
 
-/** Returns one of the known values; the first is the default. */
-String choice(String name, String... known) {
-List<String> choices = List.of(known);
-return parsed(name, "one of " + choices, text -> Optional.of(text).filter(choices::contains)).orElse(known[0]);
-}
+    /** Returns one of the known values; the first is the default. */
+    String choice(String name, String... known) {
+        List<String> choices = List.of(known);
+        return parsed(name, "one of " + choices, text -> Optional.of(text).filter(choices::contains))
+                .orElse(known[0]);
+    }
 
-Optional<Integer> positive(String name) {
-return parsed(name, "a positive number", text -> Optional.of(text).filter(digits -> digits.matches("[1-9][0-9]{0,8}")).map(Integer::valueOf));
-}
+    Optional<Integer> positive(String name) {
+        return parsed(
+                name,
+                "a positive number",
+                text -> Optional.of(text)
+                        .filter(digits -> digits.matches("[1-9][0-9]{0,8}"))
+                        .map(Integer::valueOf));
+    }
 
-/** Returns the value, if there is one. The parser returns empty for an invalid one. */
-<T> Optional<T> parsed(String name, String expected, Function<String, Optional<T>> parser) {
-return text(name).map(text -> parser.apply(text).orElseThrow(() -> new BadRequestException("the parameter '" + name + "' must be " + expected + ", was " + BadRequestException.quoted(text))));
-}
+    /** Returns the value, if there is one. The parser returns empty for an invalid one. */
+    <T> Optional<T> parsed(String name, String expected, Function<String, Optional<T>> parser) {
+        return text(name)
+                .map(text -> parser.apply(text)
+                        .orElseThrow(() -> new BadRequestException("the parameter '" + name + "' must be " + expected
+                                + ", was " + BadRequestException.quoted(text))));
+    }
 }

@@ -42,18 +42,19 @@ final class Responses {
     /** Streams one JSON object per line, with an empty line as a keep-alive. */
     static HttpResponse lines(Source<?, NotUsed> reports, Duration keepAlive) {
         return encodedLines(reports.map(Responses::line), keepAlive);
-}
+    }
 
-/** As {@link #lines}, for the results of {@link #line}. */
-static HttpResponse encodedLines(Source<ByteString, NotUsed> lines, Duration keepAlive) {
-return uncached(HttpResponse.create().withEntity(HttpEntities.create(LINES, lines.keepAlive(keepAlive, () -> LINE_END))));
-}
+    /** As {@link #lines}, for the results of {@link #line}. */
+    static HttpResponse encodedLines(Source<ByteString, NotUsed> lines, Duration keepAlive) {
+        return uncached(HttpResponse.create()
+                .withEntity(HttpEntities.create(LINES, lines.keepAlive(keepAlive, () -> LINE_END))));
+    }
 
-static ByteString line(Object report) {
-return ByteString.fromArrayUnsafe(bytes(report)).concat(LINE_END);
-}
+    static ByteString line(Object report) {
+        return ByteString.fromArrayUnsafe(bytes(report)).concat(LINE_END);
+    }
 
-/** Adds {@code Cache-Control: no-store}. */
+    /** Adds {@code Cache-Control: no-store}. */
     static HttpResponse uncached(HttpResponse response) {
         return response.addHeader(NO_STORE);
     }

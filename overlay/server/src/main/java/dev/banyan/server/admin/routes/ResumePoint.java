@@ -1,139 +1,157 @@
 package dev.banyan.server.admin.routes;
 
-import org.jspecify.annotations.Nullable;
-import dev.banyan.overlay.SubscribeOptions;
-import java.util.Optional;
-import dev.banyan.overlay.ListenOptions;
-import java.time.Instant;
-import dev.banyan.overlay.PublisherId;
-import java.time.Duration;
-import dev.banyan.overlay.Delivery;
 import static dev.banyan.server.admin.routes.PublisherPositions.digits;
 import static dev.banyan.server.admin.routes.PublisherPositions.number;
 
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.SubscribeOptions;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoField;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The position of a subscriber, which it holds as the ID of its last event. The node stores nothing, so an ID is valid on every node and after a restart. Where
  * the ID cannot be exact, messages are repeated, or an interruption is reported. Not thread-safe; has no clock.
  */
 final class ResumePoint {
-private static final String VERSION = "1";
-private static final long MICROS_PER_SECOND = 1_000_000;
-private static final long SECONDS_MAX = 1L << 40;
+    private static final String VERSION = "1";
+    private static final long MICROS_PER_SECOND = 1_000_000;
+    private static final long SECONDS_MAX = 1L << 40;
 
-/** Publishers are not ordered, so only a whole interval without a late message shows that there is no backlog. */
-private static final Duration INTERVAL = Duration.ofSeconds(4);
+    /** Publishers are not ordered, so only a whole interval without a late message shows that there is no backlog. */
+    private static final Duration INTERVAL = Duration.ofSeconds(4);
 
-private static final Duration LATE = Duration.ofSeconds(10);
+    private static final Duration LATE = Duration.ofSeconds(10);
 
-/** Where the publishers start that have no position. */
-private final Instant start;
+    /** Where the publishers start that have no position. */
+    private final Instant start;
 
-private final PublisherPositions positions;
-private long run;
+    private final PublisherPositions positions;
+    private long run;
 
-/** When the subscriber last had no backlog. */
-private Instant caughtUp;
+    /** When the subscriber last had no backlog. */
+    private Instant caughtUp;
 
-/** When it subscribed, or was last told of an interruption on resuming. */
-private Instant opened;
+    /** When it subscribed, or was last told of an interruption on resuming. */
+    private Instant opened;
 
-/** Null until the subscription is ready. */
-private @Nullable Instant intervalStart;
+    /** Null until the subscription is ready. */
+    private @Nullable Instant intervalStart;
 
-private ResumePoint(long run, Instant start, Instant opened, Instant caughtUp, PublisherPositions positions) {
-this.run = run;
-this.start = start;
-this.opened = opened;
-this.caughtUp = caughtUp;
-this.positions = positions;
-}
+    private ResumePoint(long run, Instant start, Instant opened, Instant caughtUp, PublisherPositions positions) {
+        this.run = run;
+        this.start = start;
+        this.opened = opened;
+        this.caughtUp = caughtUp;
+        this.positions = positions;
+    }
 
-/** Returns the position of a new subscription. */
-static ResumePoint of(ListenOptions options, long run, Instant now) {
-Instant start = options.startTime().orElse(options.basic().start() instanceof SubscribeOptions.Start.Latest ? now : Instant.EPOCH);
-return new ResumePoint(run, start, now, Instant.EPOCH, new PublisherPositions());
-}
+    /** Returns the position of a new subscription. */
+    static ResumePoint of(ListenOptions options, long run, Instant now) {
+        Instant start = options.startTime()
+                .orElse(options.basic().start() instanceof SubscribeOptions.Start.Latest ? now : Instant.EPOCH);
+        return new ResumePoint(run, start, now, Instant.EPOCH, new PublisherPositions());
+    }
 
-/** Reads an {@link #id}; empty if it is malformed or of another version. */
-static Optional<ResumePoint> parse(String id) {
-String[] fields = id.split("\\.", 6);
-if (fields.length < 6 || !fields[0].equals(VERSION)) {
-return Optional.empty();
-}
-try {
-return Optional.of(new ResumePoint(number(fields[1], Long.MAX_VALUE), Instant.EPOCH.plus(number(fields[2], SECONDS_MAX * MICROS_PER_SECOND), ChronoUnit.MICROS), Instant.ofEpochSecond(number(fields[3], SECONDS_MAX)), Instant.ofEpochSecond(number(fields[4], SECONDS_MAX)), PublisherPositions.decode(fields[5])));
-} catch (IllegalArgumentException e) {
-return Optional.empty();
-}
-}
+    /** Reads an {@link #id}; empty if it is malformed or of another version. */
+    static Optional<ResumePoint> parse(String id) {
+        String[] fields = id.split("\\.", 6);
+        if (fields.length < 6 || !fields[0].equals(VERSION)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new ResumePoint(
+                    number(fields[1], Long.MAX_VALUE),
+                    Instant.EPOCH.plus(number(fields[2], SECONDS_MAX * MICROS_PER_SECOND), ChronoUnit.MICROS),
+                    Instant.ofEpochSecond(number(fields[3], SECONDS_MAX)),
+                    Instant.ofEpochSecond(number(fields[4], SECONDS_MAX)),
+                    PublisherPositions.decode(fields[5])));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
 
-/** Returns at most 1,024 characters that need no escaping. */
-String id() {
-long startMicros = start.getEpochSecond() * MICROS_PER_SECOND + start.getLong(ChronoField.MICRO_OF_SECOND);
-return String.join(".", VERSION, digits(run), digits(startMicros), digits(opened.getEpochSecond()), digits(caughtUp.getEpochSecond()), positions.encode());
-}
+    /** Returns at most 1,024 characters that need no escaping. */
+    String id() {
+        long startMicros = start.getEpochSecond() * MICROS_PER_SECOND + start.getLong(ChronoField.MICRO_OF_SECOND);
+        return String.join(
+                ".",
+                VERSION,
+                digits(run),
+                digits(startMicros),
+                digits(opened.getEpochSecond()),
+                digits(caughtUp.getEpochSecond()),
+                positions.encode());
+    }
 
-/** Returns the options that continue from here. A message can arrive late by as much as the retention, so forgotten publishers are repeated for that long. */
-ListenOptions options(Duration retention) {
-return ListenOptions.after(positions.processed(), resumedStart(retention));
-}
+    /** Returns the options that continue from here. A message can arrive late by as much as the retention, so forgotten publishers are repeated for that long. */
+    ListenOptions options(Duration retention) {
+        return ListenOptions.after(positions.processed(), resumedStart(retention));
+    }
 
-private Instant resumedStart(Duration retention) {
-return positions.isIncomplete() ? later(start, caughtUp.minus(retention).minus(LATE)) : start;
-}
+    private Instant resumedStart(Duration retention) {
+        return positions.isIncomplete() ? later(start, caughtUp.minus(retention).minus(LATE)) : start;
+    }
 
-/**
- * Continues on a new connection. Half of the retention is reserved for messages that were delayed when the old one ended.
- *
- * @return whether messages may have disappeared without a trace, which the subscriber must be told before it gets another ID
- */
-boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
-Instant informed = later(opened, caughtUp);
-// A pending replay looks like an idle topic, so a later start can pass over unread stored messages.
-boolean interrupted = resumedStart(retention).isAfter(start) || run != currentRun || !lastInterruption.isBefore(informed) || informed.plus(retention.dividedBy(2)).isBefore(now);
-if (interrupted) {
-run = currentRun;
-opened = now;
-}
-return interrupted;
-}
+    /**
+     * Continues on a new connection. Half of the retention is reserved for messages that were delayed when the old one ended.
+     *
+     * @return whether messages may have disappeared without a trace, which the subscriber must be told before it gets another ID
+     */
+    boolean resume(long currentRun, Instant now, Duration retention, Instant lastInterruption) {
+        Instant informed = later(opened, caughtUp);
+        // A pending replay looks like an idle topic, so a later start can pass over unread stored messages.
+        boolean interrupted = resumedStart(retention).isAfter(start)
+                || run != currentRun
+                || !lastInterruption.isBefore(informed)
+                || informed.plus(retention.dividedBy(2)).isBefore(now);
+        if (interrupted) {
+            run = currentRun;
+            opened = now;
+        }
+        return interrupted;
+    }
 
-/** Whether the subscriber has read from this publisher and has not been told that it closed. */
-boolean isReading(PublisherId publisher) {
-return positions.isOpen(publisher);
-}
+    /** Whether the subscriber has read from this publisher and has not been told that it closed. */
+    boolean isReading(PublisherId publisher) {
+        return positions.isOpen(publisher);
+    }
 
-void ready(Instant now) {
-intervalStart = now;
-}
+    void ready(Instant now) {
+        intervalStart = now;
+    }
 
-void delivered(Delivery<?> delivery, Instant now) {
-if (delivery instanceof Delivery.Message<?> message) {
-positions.advance(message.publisher(), message.number());
-if (intervalStart != null && message.publishedAt().plus(LATE).isBefore(now)) {
-intervalStart = now;
-}
-tick(now);
-} else if (delivery instanceof Delivery.Gap<?> gap && !gap.marksInterruption()) {
-positions.advance(gap.publisher(), gap.to());
-} else if (delivery instanceof Delivery.PublisherEnded<?> end && end.cause() == Delivery.PublisherEnded.Cause.CLOSED && !end.marksEndOfReplay()) {
-positions.close(end.publisher());
-}
-}
+    void delivered(Delivery<?> delivery, Instant now) {
+        if (delivery instanceof Delivery.Message<?> message) {
+            positions.advance(message.publisher(), message.number());
+            if (intervalStart != null && message.publishedAt().plus(LATE).isBefore(now)) {
+                intervalStart = now;
+            }
+            tick(now);
+        } else if (delivery instanceof Delivery.Gap<?> gap && !gap.marksInterruption()) {
+            positions.advance(gap.publisher(), gap.to());
+        } else if (delivery instanceof Delivery.PublisherEnded<?> end
+                && end.cause() == Delivery.PublisherEnded.Cause.CLOSED
+                && !end.marksEndOfReplay()) {
+            positions.close(end.publisher());
+        }
+    }
 
-/** Call when there is nothing to deliver. */
-void tick(Instant now) {
-Instant began = intervalStart;
-if (began != null && began.plus(INTERVAL).isBefore(now)) {
-caughtUp = began;
-intervalStart = now;
-}
-}
+    /** Call when there is nothing to deliver. */
+    void tick(Instant now) {
+        Instant began = intervalStart;
+        if (began != null && began.plus(INTERVAL).isBefore(now)) {
+            caughtUp = began;
+            intervalStart = now;
+        }
+    }
 
-private static Instant later(Instant one, Instant other) {
-return one.isAfter(other) ? one : other;
-}
+    private static Instant later(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
+    }
 }

@@ -2,35 +2,39 @@ package dev.banyan.server.admin.routes;
 
 import java.util.HashMap;
 import java.util.Map;
+
 /** A limit of which one topic token can use a quarter, and all together three quarters, so that the admin always has room. Not thread-safe. */
 final class SharedBudget {
-private static final int SHARES = 4;
+    private static final int SHARES = 4;
 
-private final long limit;
+    private final long limit;
 
-/** By namespace; only those that use something. */
-private final Map<String, Long> used = new HashMap<>();
+    /** By namespace; only those that use something. */
+    private final Map<String, Long> used = new HashMap<>();
 
-private long total;
+    private long total;
 
-SharedBudget(long limit) {
-this.limit = limit;
-}
+    SharedBudget(long limit) {
+        this.limit = limit;
+    }
 
-/** A single amount may exceed a share, and also the limit if nothing else is in use. */
-boolean hasRoom(TopicAccess sender, long amount) {
-long share = limit / SHARES;
-long own = used.getOrDefault(sender.namespace(), 0L);
-return total == 0 || (sender.isAdmin() ? total + amount <= limit : total + amount <= limit - share && (own == 0 || own + amount <= share));
-}
+    /** A single amount may exceed a share, and also the limit if nothing else is in use. */
+    boolean hasRoom(TopicAccess sender, long amount) {
+        long share = limit / SHARES;
+        long own = used.getOrDefault(sender.namespace(), 0L);
+        return total == 0
+                || (sender.isAdmin()
+                        ? total + amount <= limit
+                        : total + amount <= limit - share && (own == 0 || own + amount <= share));
+    }
 
-void take(TopicAccess sender, long amount) {
-total += amount;
-used.merge(sender.namespace(), amount, Long::sum);
-used.remove(sender.namespace(), 0L);
-}
+    void take(TopicAccess sender, long amount) {
+        total += amount;
+        used.merge(sender.namespace(), amount, Long::sum);
+        used.remove(sender.namespace(), 0L);
+    }
 
-void release(TopicAccess sender, long amount) {
-take(sender, -amount);
-}
+    void release(TopicAccess sender, long amount) {
+        take(sender, -amount);
+    }
 }

@@ -1,112 +1,131 @@
 package dev.banyan.server.admin.routes;
 
-import java.time.Duration;
+import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.Publisher;
-import java.util.concurrent.CompletableFuture;
+import dev.banyan.server.admin.AdminBackend;
+import java.time.Duration;
 import java.util.HashMap;
-import java.util.concurrent.Executor;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import dev.banyan.overlay.Headers;
-import dev.banyan.server.admin.AdminBackend;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 
 /** The publishers of POST requests: one per topic and set of parameters, because each publisher occupies a stream on other nodes. Thread-safe. */
 final class SharedPublishers {
-/** Not below the number of concurrent requests, so that one is always idle when the table is full. */
-private static final int PUBLISHERS_MAX = PublishRoutes.REQUESTS_MAX;
+    /** Not below the number of concurrent requests, so that one is always idle when the table is full. */
+    private static final int PUBLISHERS_MAX = PublishRoutes.REQUESTS_MAX;
 
-private static final Duration IDLE_CHECK = Duration.ofMinutes(1);
+    private static final Duration IDLE_CHECK = Duration.ofMinutes(1);
 
-/** Also bounds the number of pending receipts of small messages. */
-private static final int OVERHEAD_BYTES = 256;
+    /** Also bounds the number of pending receipts of small messages. */
+    private static final int OVERHEAD_BYTES = 256;
 
-/** A direct executor would run callbacks under locks, and CompletableFuture replaces a small common pool by a thread per task. */
-private static final Executor CALLBACKS = task -> ForkJoinPool.commonPool().execute(task);
+    /** A direct executor would run callbacks under locks, and CompletableFuture replaces a small common pool by a thread per task. */
+    private static final Executor CALLBACKS = task -> ForkJoinPool.commonPool().execute(task);
 
-private static final class Shared {
-final Publisher<byte[]> publisher;
-final PublishQueue queue;
-int requests;
-boolean usedSinceCheck;
+    private static final class Shared {
+        final Publisher<byte[]> publisher;
+        final PublishQueue queue;
+        int requests;
+        boolean usedSinceCheck;
 
-Shared(Publisher<byte[]> publisher, PublishQueue queue) {
-this.publisher = publisher;
-this.queue = queue;
-}
+        Shared(Publisher<byte[]> publisher, PublishQueue queue) {
+            this.publisher = publisher;
+            this.queue = queue;
+        }
 
-/** Only a publisher that has stopped refuses at once to wait for subscribers. */
-boolean hasStopped() {
-return publisher.awaitSubscribers(Integer.MAX_VALUE, Duration.ofSeconds(1)).toCompletableFuture().isDone();
-}
-}
+        /** Only a publisher that has stopped refuses at once to wait for subscribers. */
+        boolean hasStopped() {
+            return publisher
+                    .awaitSubscribers(Integer.MAX_VALUE, Duration.ofSeconds(1))
+                    .toCompletableFuture()
+                    .isDone();
+        }
+    }
 
-private final AdminBackend backend;
+    private final AdminBackend backend;
 
-/** The least recently used first. */
-private final Map<PublishTarget, Shared> open = new LinkedHashMap<>(16, 0.75f, true);
+    /** The least recently used first. */
+    private final Map<PublishTarget, Shared> open = new LinkedHashMap<>(16, 0.75f, true);
 
-private boolean checkScheduled;
+    private boolean checkScheduled;
 
-SharedPublishers(AdminBackend backend) {
-this.backend = backend;
-}
+    SharedPublishers(AdminBackend backend) {
+        this.backend = backend;
+    }
 
-/** Waits for the required subscribers, and then continues as {@link PublishQueue#add}. */
-CompletionStage<PublishQueue.Outcome> publish(TopicAccess access, PublishTarget target, List<PostedMessage> messages) {
-Shared shared = acquire(target);
-return access.unlessRevoked(shared.publisher.awaitSubscribers(target.minMembers(), target.options().timeout().orElse(backend.topicSettings().receiptTimeout())))
-.thenCompose(subscribed -> shared.queue.add(access, messages))
-.whenComplete((outcome, failure) -> release(target, shared, failure != null || outcome.failure().isPresent()));
-}
+    /** Waits for the required subscribers, and then continues as {@link PublishQueue#add}. */
+    CompletionStage<PublishQueue.Outcome> publish(
+            TopicAccess access, PublishTarget target, List<PostedMessage> messages) {
+        Shared shared = acquire(target);
+        return access.unlessRevoked(shared.publisher.awaitSubscribers(
+                        target.minMembers(),
+                        target.options()
+                                .timeout()
+                                .orElse(backend.topicSettings().receiptTimeout())))
+                .thenCompose(subscribed -> shared.queue.add(access, messages))
+                .whenComplete((outcome, failure) -> release(
+                        target, shared, failure != null || outcome.failure().isPresent()));
+    }
 
-private synchronized Shared acquire(PublishTarget target) {
-Shared shared = open.get(target);
-if (shared == null) {
-if (open.size() >= PUBLISHERS_MAX) {
-open.entrySet().stream().filter(entry -> entry.getValue().requests == 0).findFirst().ifPresent(idle -> close(idle.getKey(), idle.getValue()));
-}
-Publisher<byte[]> publisher = backend.publisher(target.topic(), target.options(), target.requirement());
-int overhead = target.options().receivers().isEmpty() ? OVERHEAD_BYTES : Headers.BYTES_MAX;
-shared = new Shared(publisher, new PublishQueue(message -> publisher.publish(message.value().toArray(), message.headers()), backend.topicSettings().publishBufferBytes(), overhead, CALLBACKS));
-open.put(target, shared);
-scheduleCheck();
-}
-shared.requests++;
-return shared;
-}
+    private synchronized Shared acquire(PublishTarget target) {
+        Shared shared = open.get(target);
+        if (shared == null) {
+            if (open.size() >= PUBLISHERS_MAX) {
+                open.entrySet().stream()
+                        .filter(entry -> entry.getValue().requests == 0)
+                        .findFirst()
+                        .ifPresent(idle -> close(idle.getKey(), idle.getValue()));
+            }
+            Publisher<byte[]> publisher = backend.publisher(target.topic(), target.options(), target.requirement());
+            int overhead = target.options().receivers().isEmpty() ? OVERHEAD_BYTES : Headers.BYTES_MAX;
+            shared = new Shared(
+                    publisher,
+                    new PublishQueue(
+                            message -> publisher.publish(message.value().toArray(), message.headers()),
+                            backend.topicSettings().publishBufferBytes(),
+                            overhead,
+                            CALLBACKS));
+            open.put(target, shared);
+            scheduleCheck();
+        }
+        shared.requests++;
+        return shared;
+    }
 
-private synchronized void release(PublishTarget target, Shared shared, boolean failed) {
-shared.requests--;
-shared.usedSinceCheck = true;
-if (failed && shared.hasStopped()) {
-close(target, shared);
-}
-}
+    private synchronized void release(PublishTarget target, Shared shared, boolean failed) {
+        shared.requests--;
+        shared.usedSinceCheck = true;
+        if (failed && shared.hasStopped()) {
+            close(target, shared);
+        }
+    }
 
-private void scheduleCheck() {
-if (!checkScheduled && !open.isEmpty()) {
-checkScheduled = true;
-CompletableFuture.delayedExecutor(IDLE_CHECK.toSeconds(), TimeUnit.SECONDS).execute(this::closeIdle);
-}
-}
+    private void scheduleCheck() {
+        if (!checkScheduled && !open.isEmpty()) {
+            checkScheduled = true;
+            CompletableFuture.delayedExecutor(IDLE_CHECK.toSeconds(), TimeUnit.SECONDS)
+                    .execute(this::closeIdle);
+        }
+    }
 
-private synchronized void closeIdle() {
-new HashMap<>(open).forEach((target, shared) -> {
-if (shared.requests == 0 && !shared.usedSinceCheck) {
-close(target, shared);
-}
-shared.usedSinceCheck = false;
-});
-checkScheduled = false;
-scheduleCheck();
-}
+    private synchronized void closeIdle() {
+        new HashMap<>(open).forEach((target, shared) -> {
+            if (shared.requests == 0 && !shared.usedSinceCheck) {
+                close(target, shared);
+            }
+            shared.usedSinceCheck = false;
+        });
+        checkScheduled = false;
+        scheduleCheck();
+    }
 
-private void close(PublishTarget target, Shared shared) {
-open.remove(target, shared);
-shared.publisher.close();
-}
+    private void close(PublishTarget target, Shared shared) {
+        open.remove(target, shared);
+        shared.publisher.close();
+    }
 }

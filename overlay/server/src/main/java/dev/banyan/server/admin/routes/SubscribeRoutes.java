@@ -1,168 +1,218 @@
 package dev.banyan.server.admin.routes;
 
-import org.apache.pekko.stream.Attributes;
-import org.apache.pekko.util.ByteString;
-import org.apache.pekko.stream.javadsl.Sink;
-import org.apache.pekko.stream.ActorAttributes;
-import org.apache.pekko.stream.javadsl.AsPublisher;
-import org.apache.pekko.stream.javadsl.Keep;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.time.Duration;
-import org.apache.pekko.actor.typed.ActorSystem;
-import java.util.Optional;
 import dev.banyan.overlay.ListenOptions;
-import java.util.concurrent.CompletableFuture;
-import java.time.Instant;
-import dev.banyan.server.admin.AdminSettings;
-import dev.banyan.overlay.live.core.TopicFilter;
-import java.util.Set;
-import java.util.List;
-import java.util.Map;
-import org.apache.pekko.stream.javadsl.Source;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SlowPolicy;
-import org.apache.pekko.japi.Pair;
-import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import org.apache.pekko.http.javadsl.server.Route;
 import dev.banyan.overlay.Subscription;
-import org.apache.pekko.http.javadsl.model.HttpRequest;
+import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.StartPositions;
 import dev.banyan.server.admin.json.TopicLine;
-import org.apache.pekko.NotUsed;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
-import dev.banyan.server.admin.AdminBackend;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.pekko.Done;
-import java.util.Locale;
-import dev.banyan.overlay.OverlayException;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.ActorAttributes;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.javadsl.AsPublisher;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.util.ByteString;
+
 /** The routes that subscribe. A subscription is a streamed response with back-pressure: lines of JSON, or Server-Sent Events. */
 final class SubscribeRoutes extends AllDirectives {
-static final String DURABLE = "durable";
-static final List<String> PARAMETERS = List.of("from", "slow", "pattern", DURABLE);
+    static final String DURABLE = "durable";
+    static final List<String> PARAMETERS = List.of("from", "slow", "pattern", DURABLE);
 
-private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
-private static final int CHUNK_BYTES = 32 << 10;
-private static final String ACK_FORM = "; send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true";
+    private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
+    private static final int CHUNK_BYTES = 32 << 10;
+    private static final String ACK_FORM =
+            "; send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true";
 
-private final ActorSystem<?> system;
-private final AdminBackend backend;
-private final OpenStreams adminStreams;
-private final OpenStreams subscribers;
-private final Duration keepAlive;
-private final long run;
+    private final ActorSystem<?> system;
+    private final AdminBackend backend;
+    private final OpenStreams adminStreams;
+    private final OpenStreams subscribers;
+    private final Duration keepAlive;
+    private final long run;
 
-/** By durable name; one for each open stream at most. */
-private final Map<String, DurableSession> sessions = new ConcurrentHashMap<>();
+    /** By durable name; one for each open stream at most. */
+    private final Map<String, DurableSession> sessions = new ConcurrentHashMap<>();
 
-SubscribeRoutes(ActorSystem<?> system, AdminSettings settings, AdminBackend backend, OpenStreams streams, TopicGateway gateway) {
-this.system = system;
-this.backend = backend;
-this.adminStreams = streams;
-this.subscribers = new OpenStreams(system, settings, settings.subscriberLimit(), "subscribers is reached; close one, or raise banyan.admin.subscriber-limit");
-this.keepAlive = HttpSettings.keepAlive(settings);
-this.run = gateway.run;
-}
+    SubscribeRoutes(
+            ActorSystem<?> system,
+            AdminSettings settings,
+            AdminBackend backend,
+            OpenStreams streams,
+            TopicGateway gateway) {
+        this.system = system;
+        this.backend = backend;
+        this.adminStreams = streams;
+        this.subscribers = new OpenStreams(
+                system,
+                settings,
+                settings.subscriberLimit(),
+                "subscribers is reached; close one, or raise banyan.admin.subscriber-limit");
+        this.keepAlive = HttpSettings.keepAlive(settings);
+        this.run = gateway.run;
+    }
 
-/** See {@link OpenStreams#drained}. */
-CompletableFuture<Done> drained(Duration timeout) {
-return subscribers.drained(timeout);
-}
+    /** See {@link OpenStreams#drained}. */
+    CompletableFuture<Done> drained(Duration timeout) {
+        return subscribers.drained(timeout);
+    }
 
-/** Subscribes and streams the deliveries. */
-Route messages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
-ListenOptions requested = options(access, query);
-Optional<EventStream> sse = EventStream.isRequested(request) ? Optional.of(new EventStream(request, requested, run, backend.topicRetention(), backend.lastTopicInterruption())) : Optional.empty();
-if (sse.isEmpty() && request.getHeader("Last-Event-ID").isPresent()) {
-throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
-}
-Source<SubscriptionEvent, Subscription> source = source(access, topic, query, sse.map(EventStream::options).orElse(requested));
-OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
-return onSuccess(vacate(requested, topic), vacant -> limit.ifBelowLimit(() -> {
-Source<SubscriptionEvent, NotUsed> events = withReady(requested.durableName().map(name -> durable(name, topic, source)).orElse(source).via(access.untilRevoked()), limit);
-return complete(sse.map(stream -> EventStream.response(start(stream.body(events, keepAlive)), keepAlive)).orElseGet(() -> Responses.encodedLines(start(events.map(event -> Responses.line(event.line()))), keepAlive)));
-}));
-}
+    /** Subscribes and streams the deliveries. */
+    Route messages(HttpRequest request, TopicAccess access, String topic, QueryParameters query) {
+        ListenOptions requested = options(access, query);
+        Optional<EventStream> sse = EventStream.isRequested(request)
+                ? Optional.of(new EventStream(
+                        request, requested, run, backend.topicRetention(), backend.lastTopicInterruption()))
+                : Optional.empty();
+        if (sse.isEmpty() && request.getHeader("Last-Event-ID").isPresent()) {
+            throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
+        }
+        Source<SubscriptionEvent, Subscription> source =
+                source(access, topic, query, sse.map(EventStream::options).orElse(requested));
+        OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
+        return onSuccess(
+                vacate(requested, topic),
+                vacant -> limit.ifBelowLimit(() -> {
+                    Source<SubscriptionEvent, NotUsed> events = withReady(
+                            requested
+                                    .durableName()
+                                    .map(name -> durable(name, topic, source))
+                                    .orElse(source)
+                                    .via(access.untilRevoked()),
+                            limit);
+                    return complete(sse.map(
+                                    stream -> EventStream.response(start(stream.body(events, keepAlive)), keepAlive))
+                            .orElseGet(() -> Responses.encodedLines(
+                                    start(events.map(event -> Responses.line(event.line()))), keepAlive)));
+                }));
+    }
 
-/** Advances the position of a durable subscription. */
-Route acknowledge(TopicAccess access, String topic, QueryParameters query, byte[] body) {
-String name = query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
-JsonNode fields = RequestBody.object(body, Set.of("ack", "end"), ACK_FORM);
-String ack = RequestBody.text(fields, "ack", ACK_FORM);
-boolean end = RequestBody.flag(fields, "end", ACK_FORM);
-DurableSession session = sessions.get(access.namespace() + name);
-if (session == null || !session.topic().equals(topic) || !session.acknowledge(ack)) {
-throw new OverlayException("no open subscription " + BadRequestException.quoted(name) + " to this topic has sent " + BadRequestException.quoted(ack) + "; unacknowledged messages will be delivered again");
-}
-Route done = complete(Responses.json(StatusCodes.OK, Map.of()));
-return end ? onSuccess(session.end(), ended -> done) : done;
-}
+    /** Advances the position of a durable subscription. */
+    Route acknowledge(TopicAccess access, String topic, QueryParameters query, byte[] body) {
+        String name =
+                query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
+        JsonNode fields = RequestBody.object(body, Set.of("ack", "end"), ACK_FORM);
+        String ack = RequestBody.text(fields, "ack", ACK_FORM);
+        boolean end = RequestBody.flag(fields, "end", ACK_FORM);
+        DurableSession session = sessions.get(access.namespace() + name);
+        if (session == null || !session.topic().equals(topic) || !session.acknowledge(ack)) {
+            throw new OverlayException(
+                    "no open subscription " + BadRequestException.quoted(name) + " to this topic has sent "
+                            + BadRequestException.quoted(ack) + "; unacknowledged messages will be delivered again");
+        }
+        Route done = complete(Responses.json(StatusCodes.OK, Map.of()));
+        return end ? onSuccess(session.end(), ended -> done) : done;
+    }
 
-private static ListenOptions options(TopicAccess access, QueryParameters query) {
-ListenOptions options = query.parsed("from", StartPositions.FORMS, text -> StartPositions.parse(text, Instant.now())).orElseGet(ListenOptions::latest)
-.withSlowPolicy(SlowPolicy.valueOf(query.choice("slow", "demote", "block", "disconnect").toUpperCase(Locale.ROOT)));
-if (options.basic().slowPolicy() == SlowPolicy.BLOCK) {
-access.checkBlock();
-}
-try {
-// The name must be valid without its prefix too.
-return query.text(DURABLE).map(name -> options.withDurableName(name).withDurableName(access.namespace() + name)).orElse(options);
-} catch (IllegalArgumentException e) {
-throw new BadRequestException(String.valueOf(e.getMessage()));
-}
-}
+    private static ListenOptions options(TopicAccess access, QueryParameters query) {
+        ListenOptions options = query.parsed(
+                        "from", StartPositions.FORMS, text -> StartPositions.parse(text, Instant.now()))
+                .orElseGet(ListenOptions::latest)
+                .withSlowPolicy(SlowPolicy.valueOf(
+                        query.choice("slow", "demote", "block", "disconnect").toUpperCase(Locale.ROOT)));
+        if (options.basic().slowPolicy() == SlowPolicy.BLOCK) {
+            access.checkBlock();
+        }
+        try {
+            // The name must be valid without its prefix too.
+            return query.text(DURABLE)
+                    .map(name -> options.withDurableName(name).withDurableName(access.namespace() + name))
+                    .orElse(options);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException(String.valueOf(e.getMessage()));
+        }
+    }
 
-private Source<SubscriptionEvent, Subscription> source(TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
-if (query.choice("pattern", "false", "true").equals("false")) {
-access.checkSubscribe(topic);
-// The mistake would bind the name to a topic that nobody publishes.
-if (options.durableName().isPresent() && query.text("pattern").isEmpty() && topic.matches("(.*\\.)?[*>](\\..*)?")) {
-throw new BadRequestException(BadRequestException.quoted(topic) + " has a wildcard; add --pattern, or the parameter pattern=true");
-}
-return backend.subscribe(topic, options).map(delivery -> SubscriptionEvent.of(delivery, null));
-}
-try {
-access.checkSubscribe(new TopicFilter(topic));
-} catch (IllegalArgumentException e) {
-throw new BadRequestException("invalid topic pattern " + BadRequestException.quoted(topic) + ": " + e.getMessage());
-}
-return backend.subscribeMatching(topic, options).map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
-}
+    private Source<SubscriptionEvent, Subscription> source(
+            TopicAccess access, String topic, QueryParameters query, ListenOptions options) {
+        if (query.choice("pattern", "false", "true").equals("false")) {
+            access.checkSubscribe(topic);
+            // The mistake would bind the name to a topic that nobody publishes.
+            if (options.durableName().isPresent()
+                    && query.text("pattern").isEmpty()
+                    && topic.matches("(.*\\.)?[*>](\\..*)?")) {
+                throw new BadRequestException(BadRequestException.quoted(topic)
+                        + " has a wildcard; add --pattern, or the parameter pattern=true");
+            }
+            return backend.subscribe(topic, options).map(delivery -> SubscriptionEvent.of(delivery, null));
+        }
+        try {
+            access.checkSubscribe(new TopicFilter(topic));
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException(
+                    "invalid topic pattern " + BadRequestException.quoted(topic) + ": " + e.getMessage());
+        }
+        return backend.subscribeMatching(topic, options)
+                .map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
+    }
 
-/** Ends the previous connection of a durable subscription. */
-private CompletionStage<Done> vacate(ListenOptions options, String topic) {
-return options.durableName().map(sessions::get).filter(session -> session.topic().equals(topic)).map(DurableSession::replace).orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()));
-}
+    /** Ends the previous connection of a durable subscription. */
+    private CompletionStage<Done> vacate(ListenOptions options, String topic) {
+        return options.durableName()
+                .map(sessions::get)
+                .filter(session -> session.topic().equals(topic))
+                .map(DurableSession::replace)
+                .orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()));
+    }
 
-private Source<SubscriptionEvent, Subscription> durable(String name, String topic, Source<SubscriptionEvent, Subscription> source) {
-DurableSession session = new DurableSession(topic);
-DurableSession owner = sessions.merge(name, session, (old, next) -> old.ended().toCompletableFuture().isDone() ? next : old);
-if (!session.equals(owner)) {
-throw new OverlayException("the durable name " + name + " is in use by a subscription to " + owner.topic());
-}
-session.ended().thenRun(() -> sessions.remove(name, session));
-return session.attach(source);
-}
+    private Source<SubscriptionEvent, Subscription> durable(
+            String name, String topic, Source<SubscriptionEvent, Subscription> source) {
+        DurableSession session = new DurableSession(topic);
+        DurableSession owner = sessions.merge(
+                name, session, (old, next) -> old.ended().toCompletableFuture().isDone() ? next : old);
+        if (!session.equals(owner)) {
+            throw new OverlayException("the durable name " + name + " is in use by a subscription to " + owner.topic());
+        }
+        session.ended().thenRun(() -> sessions.remove(name, session));
+        return session.attach(source);
+    }
 
-private static Source<SubscriptionEvent, NotUsed> withReady(Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
-CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
-return source.watchTermination(limit::counted)
-// An error would overtake the messages in later buffers; a line does not.
-.recover(OpenStreams.failed(error -> SubscriptionEvent.of(TopicLine.error(error))))
-.merge(Source.completionStage(ready).mapConcat(event -> event))
-.mapMaterializedValue(subscription -> {
-subscription.ready().whenComplete((done, failure) -> ready.complete(failure == null ? List.of(SubscriptionEvent.of(TopicLine.ready())) : List.of()));
-return NotUsed.getInstance();
-});
-}
+    private static Source<SubscriptionEvent, NotUsed> withReady(
+            Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
+        CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
+        return source.watchTermination(limit::counted)
+                // An error would overtake the messages in later buffers; a line does not.
+                .recover(OpenStreams.failed(error -> SubscriptionEvent.of(TopicLine.error(error))))
+                .merge(Source.completionStage(ready).mapConcat(event -> event))
+                .mapMaterializedValue(subscription -> {
+                    subscription
+                            .ready()
+                            .whenComplete((done, failure) -> ready.complete(
+                                    failure == null ? List.of(SubscriptionEvent.of(TopicLine.ready())) : List.of()));
+                    return NotUsed.getInstance();
+                });
+    }
 
-/** Runs a subscription on the subscribers' threads. Its connection takes one chunk at a time, so chunks grow under load. */
-private Source<ByteString, NotUsed> start(Source<ByteString, NotUsed> encoded) {
-var chunks = encoded.batchWeighted(CHUNK_BYTES, bytes -> (long) bytes.size(), bytes -> bytes, ByteString::concat)
-.<ByteString>map(ByteString::compact)
-.toMat(Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
-.withAttributes(ActorAttributes.dispatcher(DISPATCHER))
-.run(system);
-// The buffer size is an attribute of the stage that follows the publisher.
-return Source.fromPublisher(chunks).map(chunk -> chunk).addAttributes(Attributes.inputBuffer(1, 1));
-}
+    /** Runs a subscription on the subscribers' threads. Its connection takes one chunk at a time, so chunks grow under load. */
+    private Source<ByteString, NotUsed> start(Source<ByteString, NotUsed> encoded) {
+        var chunks = encoded.batchWeighted(
+                        CHUNK_BYTES, bytes -> (long) bytes.size(), bytes -> bytes, ByteString::concat)
+                .<ByteString>map(ByteString::compact)
+                .toMat(Sink.<ByteString>asPublisher(AsPublisher.WITHOUT_FANOUT), Keep.right())
+                .withAttributes(ActorAttributes.dispatcher(DISPATCHER))
+                .run(system);
+        // The buffer size is an attribute of the stage that follows the publisher.
+        return Source.fromPublisher(chunks).map(chunk -> chunk).addAttributes(Attributes.inputBuffer(1, 1));
+    }
 }

@@ -1,93 +1,103 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.server.admin.TopicToken;
-import org.jspecify.annotations.Nullable;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.http.javadsl.model.StatusCodes;
-import java.util.List;
-import org.apache.pekko.stream.KillSwitches;
-import org.apache.pekko.stream.SharedKillSwitch;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.server.admin.TopicToken;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.jspecify.annotations.Nullable;
+
 /** What the sender of a request may do with topics. A failed check throws a {@link RefusedException}. */
 final class TopicAccess {
-static final TopicAccess ADMIN = new TopicAccess(null);
+    static final TopicAccess ADMIN = new TopicAccess(null);
 
-private final @Nullable TopicToken token;
-private final SharedKillSwitch revocation = KillSwitches.shared("topic-token");
+    private final @Nullable TopicToken token;
+    private final SharedKillSwitch revocation = KillSwitches.shared("topic-token");
 
-/** One for each waiting request, which {@link PublishRoutes} bounds. */
-private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
+    /** One for each waiting request, which {@link PublishRoutes} bounds. */
+    private final Set<CompletableFuture<?>> waits = ConcurrentHashMap.newKeySet();
 
-private volatile boolean revoked;
+    private volatile boolean revoked;
 
-TopicAccess(@Nullable TopicToken token) {
-this.token = token;
-}
+    TopicAccess(@Nullable TopicToken token) {
+        this.token = token;
+    }
 
-boolean isAdmin() {
-return token == null;
-}
+    boolean isAdmin() {
+        return token == null;
+    }
 
-/** The prefix of this sender's durable names and idempotency keys. No token's prefix begins with another's. */
-String namespace() {
-return token == null ? "" : "token." + token.name() + ".";
-}
+    /** The prefix of this sender's durable names and idempotency keys. No token's prefix begins with another's. */
+    String namespace() {
+        return token == null ? "" : "token." + token.name() + ".";
+    }
 
-void checkPublish(String topic) {
-if (token != null && !token.mayPublish(topic)) {
-throw forbidden("publish", topic, token.publish());
-}
-}
+    void checkPublish(String topic) {
+        if (token != null && !token.mayPublish(topic)) {
+            throw forbidden("publish", topic, token.publish());
+        }
+    }
 
-void checkSubscribe(String topic) {
-if (token != null && !token.maySubscribe(topic)) {
-throw forbidden("subscribe", topic, token.subscribe());
-}
-}
+    void checkSubscribe(String topic) {
+        if (token != null && !token.maySubscribe(topic)) {
+            throw forbidden("subscribe", topic, token.subscribe());
+        }
+    }
 
-void checkSubscribe(TopicFilter pattern) {
-if (token != null && !token.maySubscribe(pattern)) {
-throw forbidden("subscribe", pattern.text(), token.subscribe());
-}
-}
+    void checkSubscribe(TopicFilter pattern) {
+        if (token != null && !token.maySubscribe(pattern)) {
+            throw forbidden("subscribe", pattern.text(), token.subscribe());
+        }
+    }
 
-void checkBlock() {
-if (token != null && !token.mayBlock()) {
-throw new RefusedException(StatusCodes.FORBIDDEN, "slow=block makes publishers wait, so it requires 'may-block = true' in this token's entry in banyan.admin.topic-tokens-file");
-}
-}
+    void checkBlock() {
+        if (token != null && !token.mayBlock()) {
+            throw new RefusedException(
+                    StatusCodes.FORBIDDEN,
+                    "slow=block makes publishers wait, so it requires 'may-block = true' in this token's entry in banyan.admin.topic-tokens-file");
+        }
+    }
 
-/** Returns the failure of a request that has not begun to publish; empty while the token is valid. */
-Optional<RefusedException> refusal() {
-return revoked ? Optional.of(new RefusedException(StatusCodes.FORBIDDEN, "nothing was published, because the token was revoked or changed")) : Optional.empty();
-}
+    /** Returns the failure of a request that has not begun to publish; empty while the token is valid. */
+    Optional<RefusedException> refusal() {
+        return revoked
+                ? Optional.of(new RefusedException(
+                        StatusCodes.FORBIDDEN, "nothing was published, because the token was revoked or changed"))
+                : Optional.empty();
+    }
 
-/** Fails a wait when the token is revoked. */
-<T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
-CompletableFuture<T> wait = stage.toCompletableFuture().copy();
-waits.add(wait);
-refusal().ifPresent(wait::completeExceptionally);
-return wait.whenComplete((value, failure) -> waits.remove(wait));
-}
+    /** Fails a wait when the token is revoked. */
+    <T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
+        CompletableFuture<T> wait = stage.toCompletableFuture().copy();
+        waits.add(wait);
+        refusal().ifPresent(wait::completeExceptionally);
+        return wait.whenComplete((value, failure) -> waits.remove(wait));
+    }
 
-/** Fails a stream when the token is revoked. */
-<T> Flow<T, T, SharedKillSwitch> untilRevoked() {
-return Flow.fromGraph(revocation.<T>flow());
-}
+    /** Fails a stream when the token is revoked. */
+    <T> Flow<T, T, SharedKillSwitch> untilRevoked() {
+        return Flow.fromGraph(revocation.<T>flow());
+    }
 
-void revoke() {
-revoked = true;
-waits.forEach(wait -> refusal().ifPresent(wait::completeExceptionally));
-revocation.abort(new OverlayException("the token was revoked or changed"));
-}
+    void revoke() {
+        revoked = true;
+        waits.forEach(wait -> refusal().ifPresent(wait::completeExceptionally));
+        revocation.abort(new OverlayException("the token was revoked or changed"));
+    }
 
-private static RefusedException forbidden(String verb, String topic, List<TopicFilter> allowed) {
-return new RefusedException(StatusCodes.FORBIDDEN, "this token may not " + verb + " to " + BadRequestException.quoted(topic) + "; its '" + verb + "' patterns in banyan.admin.topic-tokens-file are " + allowed.stream().map(TopicFilter::text).toList());
-}
+    private static RefusedException forbidden(String verb, String topic, List<TopicFilter> allowed) {
+        return new RefusedException(
+                StatusCodes.FORBIDDEN,
+                "this token may not " + verb + " to " + BadRequestException.quoted(topic) + "; its '" + verb
+                        + "' patterns in banyan.admin.topic-tokens-file are "
+                        + allowed.stream().map(TopicFilter::text).toList());
+    }
 }

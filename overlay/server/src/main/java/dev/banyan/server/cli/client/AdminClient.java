@@ -1,7 +1,6 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.status.DurableReport;
-import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.json.ConsoleCode;
 import dev.banyan.server.admin.json.EdgeResetReport;
@@ -11,6 +10,7 @@ import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
+import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.WhyReport;
 import dev.banyan.server.cli.CommandFailedException;
@@ -44,7 +44,7 @@ public final class AdminClient {
 
     record KnownTopics(List<TopicReport> topics) {}
 
-record Revocations(List<RevocationLine> revocations) {}
+    record Revocations(List<RevocationLine> revocations) {}
 
     public AdminClient(NodeAddress address) {
         this.address = address;
@@ -106,19 +106,19 @@ record Revocations(List<RevocationLine> revocations) {}
     }
 
     /** Returns the topics that have publishers or subscribers, as far as the node knows. */
-public List<TopicReport> knownTopics() {
-return connection.get("/v1/topics", KnownTopics.class).topics();
-}
+    public List<TopicReport> knownTopics() {
+        return connection.get("/v1/topics", KnownTopics.class).topics();
+    }
 
-public DurableReport durableTopics() {
-return connection.get("/v1/durable", DurableReport.class);
-}
+    public DurableReport durableTopics() {
+        return connection.get("/v1/durable", DurableReport.class);
+    }
 
-public void deleteDurableName(String name) {
-connection.post("/v1/durable/" + UrlText.segment(name) + "/delete", Map.of(), Map.class);
-}
+    public void deleteDurableName(String name) {
+        connection.post("/v1/durable/" + UrlText.segment(name) + "/delete", Map.of(), Map.class);
+    }
 
-public TreeReport tree() {
+    public TreeReport tree() {
         return connection.get("/v1/tree", TreeReport.class);
     }
 

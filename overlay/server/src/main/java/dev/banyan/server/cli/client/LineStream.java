@@ -35,19 +35,19 @@ public final class LineStream {
      * @throws CommandFailedException if the connection is lost
      */
     public boolean forEach(Handler handler) {
-return forEach(handler, () -> {});
-}
+        return forEach(handler, () -> {});
+    }
 
-/** As {@link #forEach(Handler)}, and runs {@code onIdle} whenever all lines that have arrived are handled. */
-public boolean forEach(Handler handler, Runnable onIdle) {
+    /** As {@link #forEach(Handler)}, and runs {@code onIdle} whenever all lines that have arrived are handled. */
+    public boolean forEach(Handler handler, Runnable onIdle) {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 if (!line.isEmpty() && !handler.handle(line)) {
                     return false;
                 }
-if (!lines.ready()) {
-onIdle.run();
-}
+                if (!lines.ready()) {
+                    onIdle.run();
+                }
             }
             return true;
         } catch (IOException e) {

@@ -1,14 +1,12 @@
 package dev.banyan.server.cli.client;
 
-import java.util.Map;
-import java.util.stream.Collectors;
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.client.MessageSocket.Messages;
 import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The admin API calls for topics. See {@link AdminClient} for threads and errors. */
@@ -23,11 +21,15 @@ public final class TopicClient {
      * Publishes all messages, and returns their number.
      *
      * @param parameters those of the request; a node of an earlier release rejects any that it does not know
-* @param onAcknowledged unless {@code ack} is {@code sent}, called for each message in order, on another thread
-*/
-public long publish(String topic, Messages messages, Map<String, String> parameters, Consumer<PublishReport.OfMessage> onAcknowledged) {
-String target = target(topic, "publish", parameters);
-return MessageSocket.send(
+     * @param onAcknowledged unless {@code ack} is {@code sent}, called for each message in order, on another thread
+     */
+    public long publish(
+            String topic,
+            Messages messages,
+            Map<String, String> parameters,
+            Consumer<PublishReport.OfMessage> onAcknowledged) {
+        String target = target(topic, "publish", parameters);
+        return MessageSocket.send(
                 connection, target, messages, json -> publishResult(json, onAcknowledged), "publishing failed");
     }
 
@@ -44,16 +46,20 @@ return MessageSocket.send(
     }
 
     /** Subscribes to a topic, with these parameters of the request. */
-public LineStream subscribe(String topic, Map<String, String> parameters) {
-return connection.lines(target(topic, "messages", parameters), "the subscription");
-}
+    public LineStream subscribe(String topic, Map<String, String> parameters) {
+        return connection.lines(target(topic, "messages", parameters), "the subscription");
+    }
 
-/** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
-public void acknowledge(String topic, String durableName, String ack, boolean end) {
-connection.post(target(topic, "ack", Map.of("durable", durableName)), Map.of("ack", ack, "end", end));
-}
+    /** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
+    public void acknowledge(String topic, String durableName, String ack, boolean end) {
+        connection.post(target(topic, "ack", Map.of("durable", durableName)), Map.of("ack", ack, "end", end));
+    }
 
-private static String target(String topic, String action, Map<String, String> parameters) {
-return "/v1/topics/" + UrlText.segment(topic) + "/" + action + parameters.entrySet().stream().map(parameter -> parameter.getKey() + "=" + UrlText.encoded(parameter.getValue())).sorted().collect(Collectors.joining("&", "?", ""));
-}
+    private static String target(String topic, String action, Map<String, String> parameters) {
+        return "/v1/topics/" + UrlText.segment(topic) + "/" + action
+                + parameters.entrySet().stream()
+                        .map(parameter -> parameter.getKey() + "=" + UrlText.encoded(parameter.getValue()))
+                        .sorted()
+                        .collect(Collectors.joining("&", "?", ""));
+    }
 }

@@ -1,69 +1,70 @@
 package dev.banyan.server.cli.messaging;
 
-import java.util.ArrayDeque;
-import java.util.function.LongSupplier;
-import java.util.Queue;
 import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import java.util.function.Consumer;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
 /** The events of a durable subscription that have been printed but not acknowledged. Those still in a pipe would be lost with their reader. Not thread-safe. */
 final class PrintedEvents {
-private static final long POLL_NANOS = 1_000_000;
+    private static final long POLL_NANOS = 1_000_000;
 
-private record Event(long endBytes, String ack) {}
+    private record Event(long endBytes, String ack) {}
 
-private final LongSupplier unreadBytes;
+    private final LongSupplier unreadBytes;
 
-/** The node bounds the number of unacknowledged events. */
-private final Queue<Event> unread = new ArrayDeque<>();
+    /** The node bounds the number of unacknowledged events. */
+    private final Queue<Event> unread = new ArrayDeque<>();
 
-/** A lower bound, which errs towards repeating an event. */
-private long printedBytes;
+    /** A lower bound, which errs towards repeating an event. */
+    private long printedBytes;
 
-private @Nullable String lastRead;
+    private @Nullable String lastRead;
 
-PrintedEvents(LongSupplier unreadBytes) {
-this.unreadBytes = unreadBytes;
-}
+    PrintedEvents(LongSupplier unreadBytes) {
+        this.unreadBytes = unreadBytes;
+    }
 
-void printed(String line) {
-printedBytes += line.codePointCount(0, line.length()) + 1L;
-}
+    void printed(String line) {
+        printedBytes += line.codePointCount(0, line.length()) + 1L;
+    }
 
-/** Ends an event, whose lines have been printed. */
-void add(String ack) {
-unread.add(new Event(printedBytes, ack));
-}
+    /** Ends an event, whose lines have been printed. */
+    void add(String ack) {
+        unread.add(new Event(printedBytes, ack));
+    }
 
-/** Waits while the reader takes a further event within each {@code pause}, and returns whether it has taken all. */
-boolean awaitReader(Duration pause) {
-long progressNanos = System.nanoTime();
-while (!unread.isEmpty() && System.nanoTime() - progressNanos < pause.toNanos()) {
-if (advance()) {
-progressNanos = System.nanoTime();
-} else {
-LockSupport.parkNanos(POLL_NANOS);
-}
-}
-return unread.isEmpty();
-}
+    /** Waits while the reader takes a further event within each {@code pause}, and returns whether it has taken all. */
+    boolean awaitReader(Duration pause) {
+        long progressNanos = System.nanoTime();
+        while (!unread.isEmpty() && System.nanoTime() - progressNanos < pause.toNanos()) {
+            if (advance()) {
+                progressNanos = System.nanoTime();
+            } else {
+                LockSupport.parkNanos(POLL_NANOS);
+            }
+        }
+        return unread.isEmpty();
+    }
 
-private boolean advance() {
-long readBytes = printedBytes - unreadBytes.getAsLong();
-int before = unread.size();
-while (!unread.isEmpty() && unread.element().endBytes() <= readBytes) {
-lastRead = unread.remove().ack();
-}
-return unread.size() < before;
-}
+    private boolean advance() {
+        long readBytes = printedBytes - unreadBytes.getAsLong();
+        int before = unread.size();
+        while (!unread.isEmpty() && unread.element().endBytes() <= readBytes) {
+            lastRead = unread.remove().ack();
+        }
+        return unread.size() < before;
+    }
 
-/** Passes on the {@code ack} value of the last event that has been read, unless an earlier call has succeeded with it. */
-void acknowledge(Consumer<String> node) {
-advance();
-if (lastRead != null) {
-node.accept(lastRead);
-lastRead = null;
-}
-}
+    /** Passes on the {@code ack} value of the last event that has been read, unless an earlier call has succeeded with it. */
+    void acknowledge(Consumer<String> node) {
+        advance();
+        if (lastRead != null) {
+            node.accept(lastRead);
+            lastRead = null;
+        }
+    }
 }

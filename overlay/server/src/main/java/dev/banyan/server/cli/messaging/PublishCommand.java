@@ -1,13 +1,9 @@
 package dev.banyan.server.cli.messaging;
 
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.Map;
-import dev.banyan.server.cli.DurationConverter;
-import java.util.concurrent.atomic.AtomicLong;
 import dev.banyan.server.admin.json.PublishReport;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.client.AdminClient;
@@ -20,6 +16,10 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -39,7 +39,7 @@ import picocli.CommandLine.Parameters;
             "banyan publish alerts 'disk full'",
             "tail -f app.log | banyan publish logs",
             "banyan publish config --file app.json --ack all --where role=web",
-"banyan publish orders.eu 'order 17' --ack stored --copies 2"
+            "banyan publish orders.eu 'order 17' --ack stored --copies 2"
         })
 public final class PublishCommand implements Runnable {
     private final Console console;
@@ -51,8 +51,8 @@ public final class PublishCommand implements Runnable {
         sent,
         /** Acknowledged once every subscribed member has received it. */
         all,
-/** Acknowledged once it is on disk. */
-stored
+        /** Acknowledged once it is on disk. */
+        stored
     }
 
     @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
@@ -77,17 +77,28 @@ stored
                     + " ${DEFAULT-VALUE}).")
     private Acknowledgement ack = Acknowledgement.sent;
 
-@Option(names = "--copies", paramLabel = "N", description = "With --ack stored, the number of nodes that must store each message (default: 1).")
-private @Nullable Integer copies;
+    @Option(
+            names = "--copies",
+            paramLabel = "N",
+            description = "With --ack stored, the number of nodes that must store each message (default: 1).")
+    private @Nullable Integer copies;
 
-@Option(names = "--min-members", paramLabel = "N", description = "Wait until N members subscribe, and fail unless N receive each message. Implies --ack all.")
-private @Nullable Integer minMembers;
+    @Option(
+            names = "--min-members",
+            paramLabel = "N",
+            description = "Wait until N members subscribe, and fail unless N receive each message. Implies --ack all.")
+    private @Nullable Integer minMembers;
 
-@Option(names = "--timeout", paramLabel = "DURATION", converter = DurationConverter.class, description = "How long to wait for --min-members, and for each acknowledgement; at most 1h (default: the node's banyan.topic.receipt-timeout, 30s).")
-private @Nullable Duration timeout;
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            converter = DurationConverter.class,
+            description =
+                    "How long to wait for --min-members, and for each acknowledgement; at most 1h (default: the node's banyan.topic.receipt-timeout, 30s).")
+    private @Nullable Duration timeout;
 
-private final AtomicLong receivedByNobody = new AtomicLong();
-private final AtomicLong missedByDeparted = new AtomicLong();
+    private final AtomicLong receivedByNobody = new AtomicLong();
+    private final AtomicLong missedByDeparted = new AtomicLong();
 
     @Mixin
     private final TargetOptions targets = new TargetOptions();
@@ -118,54 +129,57 @@ private final AtomicLong missedByDeparted = new AtomicLong();
             throw new CommandFailedException("cannot read " + path + " (--file): not found or not readable");
         }
         Map<String, String> parameters = parameters();
-AdminClient client = node.client();
+        AdminClient client = node.client();
         // Prints the current matches. The node gets the selector itself, so that it follows later label changes.
         targets.members(console, client);
         long published = client.topics()
-                .publish(
-                        topic,
-                        path == null ? argumentOrStdin() : fileContent(path),
-                        parameters,
-                        this::show);
+                .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::show);
         console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
-warn(receivedByNobody.get(), "no subscriber has confirmed ");
-warn(missedByDeparted.get(), "members that departed have not confirmed ");
-}
+        warn(receivedByNobody.get(), "no subscriber has confirmed ");
+        warn(missedByDeparted.get(), "members that departed have not confirmed ");
+    }
 
-private void warn(long messages, String problem) {
-if (messages > 0) {
-console.note("banyan: warning: " + problem + Format.count(messages, "message", "messages") + "; use --min-members N to make this an error");
-}
-}
+    private void warn(long messages, String problem) {
+        if (messages > 0) {
+            console.note("banyan: warning: " + problem + Format.count(messages, "message", "messages")
+                    + "; use --min-members N to make this an error");
+        }
+    }
 
-private Map<String, String> parameters() {
-Map<String, String> parameters = new HashMap<>(Map.of("ack", ack.name()));
-if (!targets.to().isEmpty()) {
-parameters.put("to", String.join(",", targets.to()));
-}
-targets.where().ifPresent(selector -> parameters.put("where", selector.toString()));
-if (copies != null) {
-require(ack == Acknowledgement.stored, "--copies requires --ack stored");
-require(copies > 0, "--copies must be 1 or more, was " + copies);
-parameters.put("copies", copies.toString());
-}
-if (minMembers != null) {
-require(minMembers > 0, "--min-members must be 1 or more, was " + minMembers);
-require(ack != Acknowledgement.stored && targets.to().isEmpty() && targets.where().isEmpty(), "--min-members cannot be combined with --ack stored, --to or --where");
-parameters.put("minMembers", minMembers.toString());
-}
-if (timeout != null) {
-require(!timeout.isZero() && timeout.compareTo(Duration.ofHours(1)) <= 0, "--timeout must be between 1ms and 1h");
-parameters.put("timeout", timeout.toMillis() + "ms");
-}
-return parameters;
-}
+    private Map<String, String> parameters() {
+        Map<String, String> parameters = new HashMap<>(Map.of("ack", ack.name()));
+        if (!targets.to().isEmpty()) {
+            parameters.put("to", String.join(",", targets.to()));
+        }
+        targets.where().ifPresent(selector -> parameters.put("where", selector.toString()));
+        if (copies != null) {
+            require(ack == Acknowledgement.stored, "--copies requires --ack stored");
+            require(copies > 0, "--copies must be 1 or more, was " + copies);
+            parameters.put("copies", copies.toString());
+        }
+        if (minMembers != null) {
+            require(minMembers > 0, "--min-members must be 1 or more, was " + minMembers);
+            require(
+                    ack != Acknowledgement.stored
+                            && targets.to().isEmpty()
+                            && targets.where().isEmpty(),
+                    "--min-members cannot be combined with --ack stored, --to or --where");
+            parameters.put("minMembers", minMembers.toString());
+        }
+        if (timeout != null) {
+            require(
+                    !timeout.isZero() && timeout.compareTo(Duration.ofHours(1)) <= 0,
+                    "--timeout must be between 1ms and 1h");
+            parameters.put("timeout", timeout.toMillis() + "ms");
+        }
+        return parameters;
+    }
 
-private static void require(boolean condition, String problem) {
-if (!condition) {
-throw new CommandFailedException(problem, ExitCode.USAGE);
-}
-}
+    private static void require(boolean condition, String problem) {
+        if (!condition) {
+            throw new CommandFailedException(problem, ExitCode.USAGE);
+        }
+    }
 
     private MessageSocket.Messages argumentOrStdin() {
         String text = message;
@@ -185,10 +199,10 @@ throw new CommandFailedException(problem, ExitCode.USAGE);
 
     private void show(PublishReport.OfMessage acknowledgement) {
         if (ack != Acknowledgement.stored && minMembers == null) {
-receivedByNobody.addAndGet(acknowledgement.members() == 0 ? 1 : 0);
-missedByDeparted.addAndGet(acknowledgement.departed().isEmpty() ? 0 : 1);
-}
-if (json) {
+            receivedByNobody.addAndGet(acknowledgement.members() == 0 ? 1 : 0);
+            missedByDeparted.addAndGet(acknowledgement.departed().isEmpty() ? 0 : 1);
+        }
+        if (json) {
             console.printJson(acknowledgement);
         } else {
             console.print(text(acknowledgement));
@@ -197,10 +211,10 @@ if (json) {
 
     private static String text(PublishReport.OfMessage acknowledgement) {
         Integer stored = acknowledgement.copies();
-if (stored != null) {
-return acknowledgement.number() + ": stored on " + Format.count(stored, "node", "nodes");
-}
-StringBuilder text = new StringBuilder()
+        if (stored != null) {
+            return acknowledgement.number() + ": stored on " + Format.count(stored, "node", "nodes");
+        }
+        StringBuilder text = new StringBuilder()
                 .append(acknowledgement.number())
                 .append(": acknowledged by ")
                 .append(Format.count(acknowledgement.members(), "member", "members"));

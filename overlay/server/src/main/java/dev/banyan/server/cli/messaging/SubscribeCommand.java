@@ -1,24 +1,24 @@
 package dev.banyan.server.cli.messaging;
 
-import dev.banyan.server.cli.text.Format;
 import dev.banyan.overlay.status.DurableReport;
-import dev.banyan.server.cli.client.AdminClient;
-import java.util.List;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
-import java.time.Instant;
-import java.util.HashMap;
-import java.util.Map;
 import dev.banyan.server.admin.StartPositions;
-import dev.banyan.server.cli.client.TopicClient;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.TopicClient;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -43,20 +43,20 @@ import picocli.CommandLine.Spec;
             "banyan subscribe alerts",
             "banyan subscribe logs --from earliest --slow block",
             "banyan subscribe config --count 1 --json",
-"banyan subscribe 'orders.>' --pattern --durable billing"
+            "banyan subscribe 'orders.>' --pattern --durable billing"
         })
 public final class SubscribeCommand implements Runnable {
     private static final long ENDLESS = Long.MAX_VALUE;
 
-/** A busy durable subscription acknowledges after this many lines. */
-private static final int ACK_EVERY = 512;
+    /** A busy durable subscription acknowledges after this many lines. */
+    private static final int ACK_EVERY = 512;
 
-private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
+    private static final Duration EXPLAIN_AFTER = Duration.ofSeconds(3);
 
-/** How long the reader of a pipe may pause while the subscription is idle, and at its end. */
-private static final Duration IDLE_PAUSE = Duration.ofMillis(3);
+    /** How long the reader of a pipe may pause while the subscription is idle, and at its end. */
+    private static final Duration IDLE_PAUSE = Duration.ofMillis(3);
 
-private static final Duration FINAL_PAUSE = Duration.ofSeconds(10);
+    private static final Duration FINAL_PAUSE = Duration.ofSeconds(10);
 
     private final Console console;
 
@@ -73,18 +73,26 @@ private static final Duration FINAL_PAUSE = Duration.ofSeconds(10);
     @Parameters(paramLabel = "TOPIC", description = "The topic, or with --pattern a pattern of topics.")
     private String topic = "";
 
-@Option(names = "--pattern", description = "Subscribe to all topics that match TOPIC: '*' matches one token between dots, and a final '>' one or more. --json shows the topic of each message.")
-private boolean pattern;
+    @Option(
+            names = "--pattern",
+            description =
+                    "Subscribe to all topics that match TOPIC: '*' matches one token between dots, and a final '>' one or more. --json shows the topic of each message.")
+    private boolean pattern;
 
-@Option(names = "--durable", paramLabel = "NAME", description = "Continue where the last subscription of this name stopped on this node; --from applies only to the first. A message counts as processed once it is written to stdout or, with a pipe, read from it, and may be repeated after a failure.")
-private @Nullable String durable;
+    @Option(
+            names = "--durable",
+            paramLabel = "NAME",
+            description =
+                    "Continue where the last subscription of this name stopped on this node; --from applies only to the first. A message counts as processed once it is written to stdout or, with a pipe, read from it, and may be repeated after a failure.")
+    private @Nullable String durable;
 
     @Option(
             names = "--from",
             paramLabel = "START",
             defaultValue = "latest",
-            description = "Where to start. 'latest': new messages only; 'earliest': all retained messages; a"
-                    + " number N: message N of each publisher; 'last': the newest stored message of each topic; an age such as 10m, or a time such as 2024-01-31T12:00:00Z (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Where to start. 'latest': new messages only; 'earliest': all retained messages; a"
+                            + " number N: message N of each publisher; 'last': the newest stored message of each topic; an age such as 10m, or a time such as 2024-01-31T12:00:00Z (default: ${DEFAULT-VALUE}).")
     private String from = "latest";
 
     @Option(
@@ -108,15 +116,15 @@ private @Nullable String durable;
     /** The number of messages still to print. */
     private long left;
 
-private final PrintedEvents printed;
-private long lines;
-private long lastEventNanos;
-private boolean ready;
+    private final PrintedEvents printed;
+    private long lines;
+    private long lastEventNanos;
+    private boolean ready;
 
-/** Whether stored messages may still be outstanding. */
-private boolean replays;
+    /** Whether stored messages may still be outstanding. */
+    private boolean replays;
 
-private boolean delayExplained;
+    private boolean delayExplained;
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
@@ -127,29 +135,30 @@ private boolean delayExplained;
 
     public SubscribeCommand(Console console) {
         this.console = console;
-this.printed = new PrintedEvents(console::unreadBytes);
+        this.printed = new PrintedEvents(console::unreadBytes);
     }
 
     @Override
     public void run() {
         String start = from.toLowerCase(Locale.ROOT);
         if (StartPositions.parse(start, Instant.now()).isEmpty()) {
-throw new ParameterException(spec.commandLine(), "--from must be " + StartPositions.FORMS + ", was '" + from + "'");
-}
-if (count < 1) {
+            throw new ParameterException(
+                    spec.commandLine(), "--from must be " + StartPositions.FORMS + ", was '" + from + "'");
+        }
+        if (count < 1) {
             throw new ParameterException(spec.commandLine(), "--count must be 1 or more, was " + count);
         }
         left = count;
-replays = durable != null || !start.equals("latest");
-lastEventNanos = System.nanoTime();
+        replays = durable != null || !start.equals("latest");
+        lastEventNanos = System.nanoTime();
         Map<String, String> parameters = parameters(start);
-TopicClient client = node.client().topics();
-boolean ended = client.subscribe(topic, parameters).forEach(line -> handle(client, line), () -> {
-explainDelay();
-printed.awaitReader(IDLE_PAUSE);
-tryAcknowledge(client);
-});
-if (!ended) {
+        TopicClient client = node.client().topics();
+        boolean ended = client.subscribe(topic, parameters).forEach(line -> handle(client, line), () -> {
+            explainDelay();
+            printed.awaitReader(IDLE_PAUSE);
+            tryAcknowledge(client);
+        });
+        if (!ended) {
             return;
         }
         String why = "the subscription ended because the node is leaving its group";
@@ -161,85 +170,90 @@ if (!ended) {
     }
 
     private Map<String, String> parameters(String start) {
-Map<String, String> parameters = new HashMap<>(Map.of("from", start, "slow", slow.name()));
-if (pattern) {
-parameters.put("pattern", "true");
-} else if (durable == null && topic.matches("(.*\\.)?[*>](\\..*)?")) {
-console.note("banyan: '" + topic + "' is taken as the name of one topic; add --pattern for wildcards");
-}
-if (durable != null) {
-parameters.put("durable", durable);
-}
-return parameters;
-}
+        Map<String, String> parameters = new HashMap<>(Map.of("from", start, "slow", slow.name()));
+        if (pattern) {
+            parameters.put("pattern", "true");
+        } else if (durable == null && topic.matches("(.*\\.)?[*>](\\..*)?")) {
+            console.note("banyan: '" + topic + "' is taken as the name of one topic; add --pattern for wildcards");
+        }
+        if (durable != null) {
+            parameters.put("durable", durable);
+        }
+        return parameters;
+    }
 
-/** Returns whether to continue. */
-private boolean handle(TopicClient client, String line) throws IOException {
-TopicLine event = Json.read(line, TopicLine.class);
-lastEventNanos = System.nanoTime();
-ready |= TopicLine.READY.equals(event.type());
-replays &= !TopicLine.REPLAYED.equals(event.type());
-left -= show(event, line);
-boolean failed = console.outFailed();
-if (!failed && event.ack() != null) {
-printed.add(event.ack());
-}
-if (failed || left == 0) {
-if (!failed && !printed.awaitReader(FINAL_PAUSE)) {
-console.note("banyan: warning: the last messages have not been read from stdout, and will be delivered again");
-}
-acknowledge(client, true);
-return false;
-}
-if (++lines % ACK_EVERY == 0) {
-tryAcknowledge(client);
-}
-return true;
-}
+    /** Returns whether to continue. */
+    private boolean handle(TopicClient client, String line) throws IOException {
+        TopicLine event = Json.read(line, TopicLine.class);
+        lastEventNanos = System.nanoTime();
+        ready |= TopicLine.READY.equals(event.type());
+        replays &= !TopicLine.REPLAYED.equals(event.type());
+        left -= show(event, line);
+        boolean failed = console.outFailed();
+        if (!failed && event.ack() != null) {
+            printed.add(event.ack());
+        }
+        if (failed || left == 0) {
+            if (!failed && !printed.awaitReader(FINAL_PAUSE)) {
+                console.note(
+                        "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
+            }
+            acknowledge(client, true);
+            return false;
+        }
+        if (++lines % ACK_EVERY == 0) {
+            tryAcknowledge(client);
+        }
+        return true;
+    }
 
-/** Says once why the subscription is not ready, or its replay has not ended. */
-private void explainDelay() {
-if (delayExplained || (ready && !replays) || System.nanoTime() - lastEventNanos < EXPLAIN_AFTER.toNanos()) {
-return;
-}
-delayExplained = true;
-try {
-AdminClient admin = node.client();
-if (!admin.status().place().attached()) {
-console.note("banyan: waiting for this node to join the tree; see 'banyan doctor'");
-} else if (replays) {
-List<String> offline = admin.durableTopics().stores().stream().filter(store -> !store.online()).map(DurableReport.StoringNode::node).toList();
-if (!offline.isEmpty()) {
-console.note("banyan: offline stores: " + Format.names(offline) + "; the replay waits for those of this topic for up to banyan.topic.store-wait");
-}
-}
-} catch (CommandFailedException unknown) {
-// The subscription reports a failure of the node itself.
-}
-}
+    /** Says once why the subscription is not ready, or its replay has not ended. */
+    private void explainDelay() {
+        if (delayExplained || (ready && !replays) || System.nanoTime() - lastEventNanos < EXPLAIN_AFTER.toNanos()) {
+            return;
+        }
+        delayExplained = true;
+        try {
+            AdminClient admin = node.client();
+            if (!admin.status().place().attached()) {
+                console.note("banyan: waiting for this node to join the tree; see 'banyan doctor'");
+            } else if (replays) {
+                List<String> offline = admin.durableTopics().stores().stream()
+                        .filter(store -> !store.online())
+                        .map(DurableReport.StoringNode::node)
+                        .toList();
+                if (!offline.isEmpty()) {
+                    console.note("banyan: offline stores: " + Format.names(offline)
+                            + "; the replay waits for those of this topic for up to banyan.topic.store-wait");
+                }
+            }
+        } catch (CommandFailedException unknown) {
+            // The subscription reports a failure of the node itself.
+        }
+    }
 
-private void acknowledge(TopicClient client, boolean end) {
-printed.acknowledge(ack -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end));
-}
+    private void acknowledge(TopicClient client, boolean end) {
+        printed.acknowledge(ack -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end));
+    }
 
-/** The next line or keep-alive causes another attempt. If the subscription has ended, its stream says why. */
-private void tryAcknowledge(TopicClient client) {
-try {
-acknowledge(client, false);
-} catch (CommandFailedException e) {
-console.note("banyan: warning: the position was not saved: " + e.getMessage());
-}
-}
+    /** The next line or keep-alive causes another attempt. If the subscription has ended, its stream says why. */
+    private void tryAcknowledge(TopicClient client) {
+        try {
+            acknowledge(client, false);
+        } catch (CommandFailedException e) {
+            console.note("banyan: warning: the position was not saved: " + e.getMessage());
+        }
+    }
 
-private void print(String line) {
-console.print(line);
-if (!console.outFailed()) {
-printed.printed(line);
-}
-}
+    private void print(String line) {
+        console.print(line);
+        if (!console.outFailed()) {
+            printed.printed(line);
+        }
+    }
 
-/** Prints one event, and returns the number of messages in it. */
-private int show(TopicLine event, String line) {
+    /** Prints one event, and returns the number of messages in it. */
+    private int show(TopicLine event, String line) {
         if (TopicLine.ERROR.equals(event.type())) {
             throw new CommandFailedException("the subscription to " + topic + " ended: " + event.error());
         }
@@ -253,10 +267,10 @@ private int show(TopicLine event, String line) {
         } else if (TopicLine.READY.equals(event.type())) {
             console.note("banyan: subscribed to " + topic);
         } else if (TopicLine.REPLAYED.equals(event.type())) {
-console.note("banyan: end of the stored messages");
-} else if (TopicLine.INTERRUPTED.equals(event.cause())) {
-console.note("banyan: the subscription was interrupted; messages may be missing");
-} else if (TopicLine.GAP.equals(event.type())) {
+            console.note("banyan: end of the stored messages");
+        } else if (TopicLine.INTERRUPTED.equals(event.cause())) {
+            console.note("banyan: the subscription was interrupted; messages may be missing");
+        } else if (TopicLine.GAP.equals(event.type())) {
             console.note("banyan: messages " + event.from() + " to " + event.to() + " of " + event.publisher()
                     + " are missing (" + event.cause() + ")");
         } else if (TopicLine.ENDED.equals(event.type())) {

@@ -1,12 +1,12 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.server.admin.TopicToken;
-import dev.banyan.overlay.live.core.TopicFilter;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Repository;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
+import dev.banyan.server.admin.TopicToken;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpClient;
@@ -25,11 +25,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The table of requests in the admin API reference agrees with the routes and with {@link AdminPaths}. */
 class AdminApiPageTest {
-    private static final Pattern ROW = Pattern.compile("(?m)^\\| `(GET|POST) (/[^`]*)` \\| (none|read|topic|admin) \\|");
+    private static final Pattern ROW =
+            Pattern.compile("(?m)^\\| `(GET|POST) (/[^`]*)` \\| (none|read|topic|admin) \\|");
     private static final String READ_TOKEN = "0123456789abcdef";
     private static final String TOPIC_TOKEN = "fedcba9876543210";
-private static final List<TopicFilter> ALL = List.of(new TopicFilter(">"));
-private static final HttpClient CLIENT = HttpClient.newHttpClient();
+    private static final List<TopicFilter> ALL = List.of(new TopicFilter(">"));
+    private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
     private static AdminNode node;
 
@@ -44,7 +45,9 @@ private static final HttpClient CLIENT = HttpClient.newHttpClient();
                 AdminNode.REQUEST_LIMIT,
                 AdminNode.TIMEOUT,
                 AdminNode.STREAM_LIMIT,
-                Optional.of(AdminToken.of(READ_TOKEN)), 10, List.of(new TopicToken("shop", AdminToken.of(TOPIC_TOKEN), ALL, ALL, false))));
+                Optional.of(AdminToken.of(READ_TOKEN)),
+                10,
+                List.of(new TopicToken("shop", AdminToken.of(TOPIC_TOKEN), ALL, ALL, false))));
     }
 
     @AfterAll
@@ -65,7 +68,8 @@ private static final HttpClient CLIENT = HttpClient.newHttpClient();
         assertThat(status(row, node.token.digits())).isNotIn(401, 403, 404, 405);
         assertThat(status(row, "wrong") == 401).isEqualTo(!row.access().equals("none"));
         assertThat(status(row, READ_TOKEN) == 403).isEqualTo(row.access().matches("admin|topic"));
-assertThat(status(row, TOPIC_TOKEN) != 403).isEqualTo(row.access().equals("topic") || row.path().equals("/health"));
+        assertThat(status(row, TOPIC_TOKEN) != 403)
+                .isEqualTo(row.access().equals("topic") || row.path().equals("/health"));
     }
 
     @Test

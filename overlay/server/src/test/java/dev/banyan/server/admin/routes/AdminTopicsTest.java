@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.overlay.PublisherId;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -9,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PublisherId;
 import dev.banyan.server.admin.AdminSettings;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -258,34 +258,42 @@ class AdminTopicsTest {
         assertThat(node.backend.calls).isEmpty();
     }
 
-@Test
-void anInterruptionIsAGapAndTheEndOfAReplayIsNoPublisher() throws Exception {
-node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
-node.backend.deliveries = Source.from(List.of(new Delivery.Gap<>(PublisherId.NONE, 1, 0, Delivery.Gap.Reason.RELEASED), new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED)));
+    @Test
+    void anInterruptionIsAGapAndTheEndOfAReplayIsNoPublisher() throws Exception {
+        node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
+        node.backend.deliveries = Source.from(List.of(
+                new Delivery.Gap<>(PublisherId.NONE, 1, 0, Delivery.Gap.Reason.RELEASED),
+                new Delivery.PublisherEnded<>(PublisherId.NONE, Delivery.PublisherEnded.Cause.CLOSED)));
 
-assertThat(node.get("/v1/topics/news/messages").body().lines()).containsSubsequence("{\"type\":\"gap\",\"publisher\":\"\",\"from\":1,\"to\":0,\"cause\":\"INTERRUPTED\"}", "{\"type\":\"replayed\"}");
-}
+        assertThat(node.get("/v1/topics/news/messages").body().lines())
+                .containsSubsequence(
+                        "{\"type\":\"gap\",\"publisher\":\"\",\"from\":1,\"to\":0,\"cause\":\"INTERRUPTED\"}",
+                        "{\"type\":\"replayed\"}");
+    }
 
-@Test
-void aClientThatStopsReadingIsDisconnected() throws Exception {
-try (AdminNode impatient = new AdminNode(new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
-CompletableFuture<Done> ended = new CompletableFuture<>();
-impatient.backend.deliveries = Source.repeat(message(1, new byte[10_000], Headers.NONE)).watchTermination((unused, end) -> {
-end.whenComplete((done, failure) -> ended.complete(done));
-return unused;
-});
+    @Test
+    void aClientThatStopsReadingIsDisconnected() throws Exception {
+        try (AdminNode impatient =
+                new AdminNode(new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
+            CompletableFuture<Done> ended = new CompletableFuture<>();
+            impatient.backend.deliveries = Source.repeat(message(1, new byte[10_000], Headers.NONE))
+                    .watchTermination((unused, end) -> {
+                        end.whenComplete((done, failure) -> ended.complete(done));
+                        return unused;
+                    });
 
-Stream<String> unread = impatient.open("/v1/topics/news/messages").body();
-assertThat(ended).succeedsWithin(SOON);
-unread.close();
-}
-}
+            Stream<String> unread = impatient.open("/v1/topics/news/messages").body();
+            assertThat(ended).succeedsWithin(SOON);
+            unread.close();
+        }
+    }
 
-@Test
-void subscriptionsDoNotRunOnTheThreadsThatServeRequests() throws Exception {
-node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
-node.backend.deliveries = Source.single(1).map(number -> message(number, utf8(Thread.currentThread().getName()), Headers.NONE));
+    @Test
+    void subscriptionsDoNotRunOnTheThreadsThatServeRequests() throws Exception {
+        node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
+        node.backend.deliveries = Source.single(1)
+                .map(number -> message(number, utf8(Thread.currentThread().getName()), Headers.NONE));
 
-assertThat(node.get("/v1/topics/news/messages").body()).contains("http-subscriber-dispatcher");
-}
+        assertThat(node.get("/v1/topics/news/messages").body()).contains("http-subscriber-dispatcher");
+    }
 }

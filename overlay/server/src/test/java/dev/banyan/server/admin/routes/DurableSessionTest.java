@@ -1,33 +1,36 @@
 package dev.banyan.server.admin.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.IntStream;
+
 import dev.banyan.overlay.Delivery;
-import org.junit.jupiter.api.Test;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
 class DurableSessionTest {
-private static final SubscriptionEvent EVENT = SubscriptionEvent.of(new Delivery.Gap<>(FakeBackend.PUBLISHER, 1, 1, Delivery.Gap.Reason.SLOW), null);
+    private static final SubscriptionEvent EVENT =
+            SubscriptionEvent.of(new Delivery.Gap<>(FakeBackend.PUBLISHER, 1, 1, Delivery.Gap.Reason.SLOW), null);
 
-private final DurableSession session = new DurableSession("t");
+    private final DurableSession session = new DurableSession("t");
 
-private static String send(DurableSession to) {
-return to.number(EVENT).toCompletableFuture().join().line().ack();
-}
+    private static String send(DurableSession to) {
+        return to.number(EVENT).toCompletableFuture().join().line().ack();
+    }
 
-@Test
-void pausesUntilTheClientAcknowledges() {
-String first = send(session);
-IntStream.range(1, DurableSession.UNACKNOWLEDGED_MAX).forEach(i -> send(session));
-CompletionStage<SubscriptionEvent> held = session.number(EVENT);
-assertThat(held).isNotDone();
+    @Test
+    void pausesUntilTheClientAcknowledges() {
+        String first = send(session);
+        IntStream.range(1, DurableSession.UNACKNOWLEDGED_MAX).forEach(i -> send(session));
+        CompletionStage<SubscriptionEvent> held = session.number(EVENT);
+        assertThat(held).isNotDone();
 
-assertThat(session.acknowledge(first)).isTrue();
-assertThat(held).isCompleted();
-}
+        assertThat(session.acknowledge(first)).isTrue();
+        assertThat(held).isCompleted();
+    }
 
-@Test
-void acceptsOnlyTheLinesThatItHasSent() {
-assertThat(session.acknowledge(send(session) + "0")).isFalse();
-assertThat(session.acknowledge(send(new DurableSession("t")))).isFalse();
-}
+    @Test
+    void acceptsOnlyTheLinesThatItHasSent() {
+        assertThat(session.acknowledge(send(session) + "0")).isFalse();
+        assertThat(session.acknowledge(send(new DurableSession("t")))).isFalse();
+    }
 }

@@ -1,21 +1,18 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.overlay.topic.TopicSettings;
-import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.AckRequirement;
-import dev.banyan.overlay.TopicDelivery;
-import dev.banyan.overlay.ListenOptions;
-import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeLimits;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.overlay.Questions;
@@ -24,9 +21,9 @@ import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.StateTable;
-import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.TopicStats;
 import dev.banyan.overlay.TransferTraffic;
 import dev.banyan.overlay.state.QueryService;
@@ -34,7 +31,9 @@ import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
@@ -364,31 +363,31 @@ final class FakeBackend implements AdminBackend {
 
     @Override
     public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
-return subscribe(pattern, options).map(delivery -> new TopicDelivery<>(pattern, delivery));
-}
+        return subscribe(pattern, options).map(delivery -> new TopicDelivery<>(pattern, delivery));
+    }
 
-@Override
-public Duration topicRetention() {
-return Duration.ofMinutes(5);
-}
+    @Override
+    public Duration topicRetention() {
+        return Duration.ofMinutes(5);
+    }
 
-@Override
-public Instant lastTopicInterruption() {
-return Instant.EPOCH;
-}
+    @Override
+    public Instant lastTopicInterruption() {
+        return Instant.EPOCH;
+    }
 
-@Override
-public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
-throw new OverlayException("the group was left");
-}
+    @Override
+    public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
+        throw new OverlayException("the group was left");
+    }
 
-@Override
-public TopicSettings topicSettings() {
-throw new OverlayException("the group was left");
-}
+    @Override
+    public TopicSettings topicSettings() {
+        throw new OverlayException("the group was left");
+    }
 
-@Override
-public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
+    @Override
+    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
         requireTopic(topic);
         calls.add("publish " + topic + " " + options.ack());
         AtomicLong number = new AtomicLong();
@@ -403,16 +402,16 @@ public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions opt
 
     @Override
     public CompletionStage<DurableReport> durableTopics() {
-return CompletableFuture.completedFuture(new DurableReport(List.of(), List.of(), List.of(), List.of()));
-}
+        return CompletableFuture.completedFuture(new DurableReport(List.of(), List.of(), List.of(), List.of()));
+    }
 
-@Override
-public CompletionStage<Boolean> deleteDurableName(String name) {
-return CompletableFuture.completedFuture(true);
-}
+    @Override
+    public CompletionStage<Boolean> deleteDurableName(String name) {
+        return CompletableFuture.completedFuture(true);
+    }
 
-@Override
-public CompletionStage<List<TopicReport>> topics() {
+    @Override
+    public CompletionStage<List<TopicReport>> topics() {
         return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400)));
     }
 

@@ -12,8 +12,8 @@ class HttpSettingsTest {
     @Test
     void holdWhateverTheApplicationSaysOfItsOwnServers() {
         AdminSettings admin = new AdminSettings("127.0.0.1", 0, 4096, Duration.ofMinutes(5), 32);
-ServerSettings settings = HttpSettings.of(admin,
-                ConfigFactory.parseString("""
+        ServerSettings settings =
+                HttpSettings.of(admin, ConfigFactory.parseString("""
                                 pekko.http {
                                   server { max-connections = 5000, request-timeout = infinite, idle-timeout = 1s }
                                   parsing.max-content-length = infinite
@@ -22,8 +22,10 @@ ServerSettings settings = HttpSettings.of(admin,
                                 """).withFallback(ConfigFactory.load()));
         assertThat(settings.getMaxConnections()).isEqualTo(2448);
         assertThat(settings.getTimeouts().requestTimeout().toSeconds()).isEqualTo(300);
-        assertThat(settings.getTimeouts().idleTimeout().isFinite()).as("left to the gate").isFalse();
-assertThat(HttpSettings.idleTimeout(admin).toSeconds())
+        assertThat(settings.getTimeouts().idleTimeout().isFinite())
+                .as("left to the gate")
+                .isFalse();
+        assertThat(HttpSettings.idleTimeout(admin).toSeconds())
                 .as("longer than a request takes")
                 .isEqualTo(302);
         assertThat(settings.getParserSettings().getMaxContentLength()).isEqualTo(4096);

@@ -1,347 +1,427 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.Collections;
-import dev.banyan.server.cli.messaging.SubscribeCommand;
-import dev.banyan.server.cli.TestConsole;
-import dev.banyan.server.cli.Console;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
-import static org.assertj.core.api.Assertions.assertThat;
-import java.net.URI;
-import org.junit.jupiter.api.Test;
-import java.time.Instant;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.util.stream.IntStream;
-import java.nio.file.Path;
-import java.util.ArrayList;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.AfterAll;
-import java.util.concurrent.CompletableFuture;
-import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.server.cli.ExitCode;
-import java.util.stream.Collectors;
-import java.net.http.HttpClient;
-import java.nio.file.Files;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
 import static dev.banyan.overlay.Patience.SOON;
-import java.net.http.HttpResponse;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.TestConsole;
+import dev.banyan.server.cli.messaging.SubscribeCommand;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The topic routes and commands on a real node. */
 @Tag("long")
 @Timeout(120)
 class HttpTopicsTest {
-private static final String SHOP = "shop0123456789abcdef";
-private static final String OTHER = "other0123456789abcdef";
-private static final String TOKENS = """
+    private static final String SHOP = "shop0123456789abcdef";
+    private static final String OTHER = "other0123456789abcdef";
+    private static final String TOKENS = """
         shop { token = %s, may-block = true, publish = ["t.>", "d.>"], subscribe = ["t.>", "d.>"] }
         other { token = %s, publish = ["t.*"], subscribe = ["d.*"] }
         """.formatted(SHOP, OTHER);
-private static final HttpClient CLIENT = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient CLIENT =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
 
-@TempDir
-static Path directory;
+    @TempDir
+    static Path directory;
 
-private static TopicNode node;
+    private static TopicNode node;
 
-@BeforeAll
-static void start() throws IOException {
-Files.writeString(directory.resolve("topic-tokens.conf"), TOKENS);
-node = new TopicNode(directory, "a", "topic.durable = [\"d.>\"]");
-}
+    @BeforeAll
+    static void start() throws IOException {
+        Files.writeString(directory.resolve("topic-tokens.conf"), TOKENS);
+        node = new TopicNode(directory, "a", "topic.durable = [\"d.>\"]");
+    }
 
-@AfterAll
-static void stop() {
-node.close();
-}
+    @AfterAll
+    static void stop() {
+        node.close();
+    }
 
-private static HttpRequest.Builder request(TopicNode at, String token, String path) {
-return HttpRequest.newBuilder(URI.create(at.url + "/v1/topics/" + path)).timeout(SOON).header("Authorization", "Bearer " + token);
-}
+    private static HttpRequest.Builder request(TopicNode at, String token, String path) {
+        return HttpRequest.newBuilder(URI.create(at.url + "/v1/topics/" + path))
+                .timeout(SOON)
+                .header("Authorization", "Bearer " + token);
+    }
 
-private static HttpRequest.Builder request(String path) {
-return request(node, SHOP, path);
-}
+    private static HttpRequest.Builder request(String path) {
+        return request(node, SHOP, path);
+    }
 
-private static CompletableFuture<HttpResponse<String>> postAsync(HttpRequest.Builder request, String body) {
-return CLIENT.sendAsync(request.POST(HttpRequest.BodyPublishers.ofString(body)).build(), HttpResponse.BodyHandlers.ofString());
-}
+    private static CompletableFuture<HttpResponse<String>> postAsync(HttpRequest.Builder request, String body) {
+        return CLIENT.sendAsync(
+                request.POST(HttpRequest.BodyPublishers.ofString(body)).build(), HttpResponse.BodyHandlers.ofString());
+    }
 
-private static JsonNode post(int status, HttpRequest.Builder request, String body) {
-HttpResponse<String> response = postAsync(request, body).join();
-assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
-return AdminNode.json(response.body());
-}
+    private static JsonNode post(int status, HttpRequest.Builder request, String body) {
+        HttpResponse<String> response = postAsync(request, body).join();
+        assertThat(response.statusCode()).as(response.body()).isEqualTo(status);
+        return AdminNode.json(response.body());
+    }
 
-private static EventReader ready(HttpRequest.Builder request) throws Exception {
-EventReader reader = new EventReader(CLIENT, request);
-reader.next("ready");
-return reader;
-}
+    private static EventReader ready(HttpRequest.Builder request) throws Exception {
+        EventReader reader = new EventReader(CLIENT, request);
+        reader.next("ready");
+        return reader;
+    }
 
-private static int status(HttpRequest.Builder request) throws Exception {
-try (EventReader reader = new EventReader(CLIENT, request)) {
-return reader.status();
-}
-}
+    private static int status(HttpRequest.Builder request) throws Exception {
+        try (EventReader reader = new EventReader(CLIENT, request)) {
+            return reader.status();
+        }
+    }
 
-@Test
-void concurrentBatchesBeyondThePublishBufferShareAPublisherAndStayTogether() throws Exception {
-String padding = "x".repeat(2000);
-String batch = IntStream.range(0, 1000).mapToObj(i -> "{\"value\":\"" + i + padding + "\"}").collect(Collectors.joining(",", "{\"messages\":[", "]}"));
-try (EventReader reader = ready(request("t.batch/messages?slow=block"))) {
-var responses = Stream.generate(() -> postAsync(request("t.batch/batch?ack=all"), batch)).limit(3).toList();
-for (int i = 0; i < 3000; i++) {
-assertThat(reader.nextValue()).isEqualTo(i % 1000 + padding);
-}
-assertThat(responses).map(response -> AdminNode.json(response.join().body()).path("number").asInt()).containsExactlyInAnyOrder(1000, 2000, 3000);
-}
-}
+    @Test
+    void concurrentBatchesBeyondThePublishBufferShareAPublisherAndStayTogether() throws Exception {
+        String padding = "x".repeat(2000);
+        String batch = IntStream.range(0, 1000)
+                .mapToObj(i -> "{\"value\":\"" + i + padding + "\"}")
+                .collect(Collectors.joining(",", "{\"messages\":[", "]}"));
+        try (EventReader reader = ready(request("t.batch/messages?slow=block"))) {
+            var responses = Stream.generate(() -> postAsync(request("t.batch/batch?ack=all"), batch))
+                    .limit(3)
+                    .toList();
+            for (int i = 0; i < 3000; i++) {
+                assertThat(reader.nextValue()).isEqualTo(i % 1000 + padding);
+            }
+            assertThat(responses)
+                    .map(response -> AdminNode.json(response.join().body())
+                            .path("number")
+                            .asInt())
+                    .containsExactlyInAnyOrder(1000, 2000, 3000);
+        }
+    }
 
-@Test
-void anInvalidRequestPublishesNothing() {
-for (String entry : List.of("{}", "7", "{\"value\":1}", "{\"base64\":\"!\"}", "{\"value\":\"\",\"header\":{}}", "{\"value\":\"\",\"headers\":{\"\\u0000to\":\"b\"}}")) {
-post(400, request("t.invalid/batch"), "{\"messages\":[{\"value\":\"valid\"}," + entry + "]}");
-}
-for (String query : List.of("copies=2", "minMembers=0", "timeout=0s", "minMembers=1&to=a")) {
-post(400, request("t.invalid/messages?" + query), "m");
-}
-post(409, request("t.invalid/messages?to=nobody"), "m");
-post(413, request("t.invalid/messages"), "x".repeat(4 << 20));
-post(413, request("t.invalid/batch").header("Banyan-Header-Padding", "x".repeat(500)), "{\"messages\":[" + String.join(",", Collections.nCopies(10_000, "{\"value\":\"\"}")) + "]}");
+    @Test
+    void anInvalidRequestPublishesNothing() {
+        for (String entry : List.of(
+                "{}",
+                "7",
+                "{\"value\":1}",
+                "{\"base64\":\"!\"}",
+                "{\"value\":\"\",\"header\":{}}",
+                "{\"value\":\"\",\"headers\":{\"\\u0000to\":\"b\"}}")) {
+            post(400, request("t.invalid/batch"), "{\"messages\":[{\"value\":\"valid\"}," + entry + "]}");
+        }
+        for (String query : List.of("copies=2", "minMembers=0", "timeout=0s", "minMembers=1&to=a")) {
+            post(400, request("t.invalid/messages?" + query), "m");
+        }
+        post(409, request("t.invalid/messages?to=nobody"), "m");
+        post(413, request("t.invalid/messages"), "x".repeat(4 << 20));
+        post(
+                413,
+                request("t.invalid/batch").header("Banyan-Header-Padding", "x".repeat(500)),
+                "{\"messages\":[" + String.join(",", Collections.nCopies(10_000, "{\"value\":\"\"}")) + "]}");
 
-assertThat(post(200, request("t.invalid/messages"), "").path("number").asInt()).isEqualTo(1);
-}
+        assertThat(post(200, request("t.invalid/messages"), "").path("number").asInt())
+                .isEqualTo(1);
+    }
 
-@Test
-void aKeyPublishesOnceAndBelongsToOneTokenAndOneBody() {
-var repeats = Stream.generate(() -> postAsync(request("t.once/messages").header("Idempotency-Key", "k"), "m")).limit(20).toList();
+    @Test
+    void aKeyPublishesOnceAndBelongsToOneTokenAndOneBody() {
+        var repeats = Stream.generate(() -> postAsync(request("t.once/messages").header("Idempotency-Key", "k"), "m"))
+                .limit(20)
+                .toList();
 
-assertThat(repeats).map(CompletableFuture::join).allMatch(response -> response.body().contains("\"number\":1,")).filteredOn(response -> response.headers().firstValue("Idempotent-Replayed").isEmpty()).hasSize(1);
-post(422, request("t.once/messages").header("Idempotency-Key", "k"), "another");
-post(422, request("t.twice/messages").header("Idempotency-Key", "k"), "m");
-assertThat(post(200, request(node, OTHER, "t.once/messages").header("Idempotency-Key", "k"), "m").path("number").asInt()).isEqualTo(2);
-}
+        assertThat(repeats)
+                .map(CompletableFuture::join)
+                .allMatch(response -> response.body().contains("\"number\":1,"))
+                .filteredOn(response ->
+                        response.headers().firstValue("Idempotent-Replayed").isEmpty())
+                .hasSize(1);
+        post(422, request("t.once/messages").header("Idempotency-Key", "k"), "another");
+        post(422, request("t.twice/messages").header("Idempotency-Key", "k"), "m");
+        assertThat(post(200, request(node, OTHER, "t.once/messages").header("Idempotency-Key", "k"), "m")
+                        .path("number")
+                        .asInt())
+                .isEqualTo(2);
+    }
 
-@Test
-void aMessageForNobodyIsAWarningOrWithAMinimumAnError() {
-assertThat(post(200, request("t.nobody/messages?ack=all"), "m").path("warning").asText()).contains("no subscriber");
-assertThat(post(409, request("t.nobody/messages?minMembers=1&timeout=50ms"), "m").toString()).contains("0 of the 1");
-assertThat(node.run(ExitCode.OK, "publish t.nobody m --ack all").err()).contains("warning: no subscriber has confirmed 1 message");
-assertThat(node.run(ExitCode.FAILED, "publish t.nobody m --min-members 1 --timeout 50ms").err()).contains("0 of the 1");
-node.run(ExitCode.USAGE, "publish t.nobody m --copies 2");
-}
+    @Test
+    void aMessageForNobodyIsAWarningOrWithAMinimumAnError() {
+        assertThat(post(200, request("t.nobody/messages?ack=all"), "m")
+                        .path("warning")
+                        .asText())
+                .contains("no subscriber");
+        assertThat(post(409, request("t.nobody/messages?minMembers=1&timeout=50ms"), "m")
+                        .toString())
+                .contains("0 of the 1");
+        assertThat(node.run(ExitCode.OK, "publish t.nobody m --ack all").err())
+                .contains("warning: no subscriber has confirmed 1 message");
+        assertThat(node.run(ExitCode.FAILED, "publish t.nobody m --min-members 1 --timeout 50ms")
+                        .err())
+                .contains("0 of the 1");
+        node.run(ExitCode.USAGE, "publish t.nobody m --copies 2");
+    }
 
-@Test
-void aMinimumWaitsForASubscriberWhichMayUseAPattern() throws Exception {
-var posted = postAsync(request("t.wait.eu/messages?minMembers=1"), "posted");
-assertThat(node.run(ExitCode.OK, "subscribe t.wait.* --pattern --count 1 --json").out()).contains("posted", "\"topic\":\"t.wait.eu\"");
-assertThat(posted.join().body()).contains("\"members\":1");
+    @Test
+    void aMinimumWaitsForASubscriberWhichMayUseAPattern() throws Exception {
+        var posted = postAsync(request("t.wait.eu/messages?minMembers=1"), "posted");
+        assertThat(node.run(ExitCode.OK, "subscribe t.wait.* --pattern --count 1 --json")
+                        .out())
+                .contains("posted", "\"topic\":\"t.wait.eu\"");
+        assertThat(posted.join().body()).contains("\"members\":1");
 
-var published = CompletableFuture.supplyAsync(() -> node.run(ExitCode.OK, "publish t.later m --min-members 1"), task -> new Thread(task).start());
-try (EventReader reader = new EventReader(CLIENT, request("t.later/messages"))) {
-assertThat(reader.nextValue()).isEqualTo("m");
-assertThat(published.join().out()).startsWith("1: acknowledged by 1 member");
-}
-}
+        var published = CompletableFuture.supplyAsync(
+                () -> node.run(ExitCode.OK, "publish t.later m --min-members 1"), task -> new Thread(task).start());
+        try (EventReader reader = new EventReader(CLIENT, request("t.later/messages"))) {
+            assertThat(reader.nextValue()).isEqualTo("m");
+            assertThat(published.join().out()).startsWith("1: acknowledged by 1 member");
+        }
+    }
 
-@Test
-void wildcardsAreOrdinaryCharactersUnlessAPatternIsRequested() throws Exception {
-try (EventReader reader = ready(request("t.plain.*/messages"))) {
-post(200, request("t.plain.eu/messages?ack=all"), "matching");
-post(200, request("t.plain.*/messages"), "literal");
-assertThat(reader.nextValue()).isEqualTo("literal");
-}
-}
+    @Test
+    void wildcardsAreOrdinaryCharactersUnlessAPatternIsRequested() throws Exception {
+        try (EventReader reader = ready(request("t.plain.*/messages"))) {
+            post(200, request("t.plain.eu/messages?ack=all"), "matching");
+            post(200, request("t.plain.*/messages"), "literal");
+            assertThat(reader.nextValue()).isEqualTo("literal");
+        }
+    }
 
-@Test
-void aResumedSubscriptionGetsExactlyWhatItMissed() throws Exception {
-node.run(ExitCode.OK, "publish t.resume too-early --ack all");
-String id;
-try (EventReader reader = ready(request("t.resume/messages"))) {
-node.run(ExitCode.OK, "publish t.resume seen");
-assertThat(reader.nextValue()).isEqualTo("seen");
-post(200, request("t.resume/messages"), "seen");
-assertThat(reader.nextValue()).isEqualTo("seen");
-id = reader.lastId;
-}
-node.run(ExitCode.OK, "publish t.resume closed --ack all");
-post(200, request("t.resume/messages"), "open");
+    @Test
+    void aResumedSubscriptionGetsExactlyWhatItMissed() throws Exception {
+        node.run(ExitCode.OK, "publish t.resume too-early --ack all");
+        String id;
+        try (EventReader reader = ready(request("t.resume/messages"))) {
+            node.run(ExitCode.OK, "publish t.resume seen");
+            assertThat(reader.nextValue()).isEqualTo("seen");
+            post(200, request("t.resume/messages"), "seen");
+            assertThat(reader.nextValue()).isEqualTo("seen");
+            id = reader.lastId;
+        }
+        node.run(ExitCode.OK, "publish t.resume closed --ack all");
+        post(200, request("t.resume/messages"), "open");
 
-try (EventReader reader = new EventReader(CLIENT, request("t.resume/messages").header("Last-Event-ID", id))) {
-assertThat(List.of(reader.nextValue(), reader.nextValue())).containsExactlyInAnyOrder("closed", "open");
-post(200, request("t.resume/messages"), "new");
-assertThat(reader.nextValue()).isEqualTo("new");
-}
-assertThat(status(request("t.resume/messages").header("Last-Event-ID", "17"))).isEqualTo(400);
-}
+        try (EventReader reader =
+                new EventReader(CLIENT, request("t.resume/messages").header("Last-Event-ID", id))) {
+            assertThat(List.of(reader.nextValue(), reader.nextValue())).containsExactlyInAnyOrder("closed", "open");
+            post(200, request("t.resume/messages"), "new");
+            assertThat(reader.nextValue()).isEqualTo("new");
+        }
+        assertThat(status(request("t.resume/messages").header("Last-Event-ID", "17")))
+                .isEqualTo(400);
+    }
 
-@Test
-void aSubscriptionStartsAtATimeOrAnAge() {
-post(200, request("t.time/messages"), "old");
-Instant between = Instant.now();
-post(200, request("t.time/messages"), "new");
+    @Test
+    void aSubscriptionStartsAtATimeOrAnAge() {
+        post(200, request("t.time/messages"), "old");
+        Instant between = Instant.now();
+        post(200, request("t.time/messages"), "new");
 
-assertThat(node.run(ExitCode.OK, "subscribe t.time --count 1 --from " + between).out()).isEqualTo("new\n");
-assertThat(node.run(ExitCode.OK, "subscribe t.time --count 2 --from 1h").out()).isEqualTo("old\nnew\n");
-}
+        assertThat(node.run(ExitCode.OK, "subscribe t.time --count 1 --from " + between)
+                        .out())
+                .isEqualTo("new\n");
+        assertThat(node.run(ExitCode.OK, "subscribe t.time --count 2 --from 1h").out())
+                .isEqualTo("old\nnew\n");
+    }
 
-@Test
-void aDurableSubscriberGetsAgainWhatItHasNotAcknowledgedAndOtherTokensCannotInterfere() throws Exception {
-String path = "d.http/messages?durable=billing&from=earliest";
-assertThat(post(200, request("d.http/batch?ack=stored"), "{\"messages\":[{\"value\":\"1\"},{\"value\":\"2\"}]}").toString()).contains("STORED", "\"copies\":1");
-try (EventReader first = new EventReader(CLIENT, request(path)); EventReader foreign = new EventReader(CLIENT, request(node, OTHER, path))) {
-String one = "{\"ack\":" + first.next("message").path("ack") + "}";
-String two = "{\"ack\":" + first.next("message").path("ack") + "}";
-assertThat(foreign.nextValue()).isEqualTo("1");
-post(409, request(node, OTHER, "d.http/ack?durable=billing"), two);
-post(409, request(node, OTHER, "d.http/ack?durable=token.shop.billing"), two);
-post(200, request("d.http/ack?durable=billing"), one);
+    @Test
+    void aDurableSubscriberGetsAgainWhatItHasNotAcknowledgedAndOtherTokensCannotInterfere() throws Exception {
+        String path = "d.http/messages?durable=billing&from=earliest";
+        assertThat(post(200, request("d.http/batch?ack=stored"), "{\"messages\":[{\"value\":\"1\"},{\"value\":\"2\"}]}")
+                        .toString())
+                .contains("STORED", "\"copies\":1");
+        try (EventReader first = new EventReader(CLIENT, request(path));
+                EventReader foreign = new EventReader(CLIENT, request(node, OTHER, path))) {
+            String one = "{\"ack\":" + first.next("message").path("ack") + "}";
+            String two = "{\"ack\":" + first.next("message").path("ack") + "}";
+            assertThat(foreign.nextValue()).isEqualTo("1");
+            post(409, request(node, OTHER, "d.http/ack?durable=billing"), two);
+            post(409, request(node, OTHER, "d.http/ack?durable=token.shop.billing"), two);
+            post(200, request("d.http/ack?durable=billing"), one);
 
-try (EventReader second = new EventReader(CLIENT, request(path))) {
-assertThat(first.next("error").toString()).contains("same durable name");
-assertThat(second.nextValue()).isEqualTo("2");
-second.next("replayed");
-post(409, request("d.http/ack?durable=billing"), two);
-}
-}
-}
+            try (EventReader second = new EventReader(CLIENT, request(path))) {
+                assertThat(first.next("error").toString()).contains("same durable name");
+                assertThat(second.nextValue()).isEqualTo("2");
+                second.next("replayed");
+                post(409, request("d.http/ack?durable=billing"), two);
+            }
+        }
+    }
 
-@Test
-void theLastAcknowledgementFailsIfThePositionCannotBeSaved() throws Exception {
-post(200, request("d.unsaved/messages?ack=stored"), "1");
-try (EventReader reader = new EventReader(CLIENT, request("d.unsaved/messages?durable=unsaved&from=earliest")); Stream<Path> files = Files.walk(directory)) {
-String last = "{\"end\":true,\"ack\":" + reader.next("message").path("ack") + "}";
-Path names = files.filter(file -> file.endsWith("subscribers")).findFirst().orElseThrow();
-Path aside = Files.move(names, names.resolveSibling("aside"));
-Files.createFile(names);
-try {
-assertThat(post(409, request("d.unsaved/ack?durable=unsaved"), last).toString()).contains("cannot");
-} finally {
-Files.delete(names);
-Files.move(aside, names);
-}
-}
-}
+    @Test
+    void theLastAcknowledgementFailsIfThePositionCannotBeSaved() throws Exception {
+        post(200, request("d.unsaved/messages?ack=stored"), "1");
+        try (EventReader reader = new EventReader(CLIENT, request("d.unsaved/messages?durable=unsaved&from=earliest"));
+                Stream<Path> files = Files.walk(directory)) {
+            String last = "{\"end\":true,\"ack\":" + reader.next("message").path("ack") + "}";
+            Path names = files.filter(file -> file.endsWith("subscribers"))
+                    .findFirst()
+                    .orElseThrow();
+            Path aside = Files.move(names, names.resolveSibling("aside"));
+            Files.createFile(names);
+            try {
+                assertThat(post(409, request("d.unsaved/ack?durable=unsaved"), last)
+                                .toString())
+                        .contains("cannot");
+            } finally {
+                Files.delete(names);
+                Files.move(aside, names);
+            }
+        }
+    }
 
-@Test
-void aForgottenPatternOptionDoesNotBindADurableName() {
-post(200, request("d.wild.x/messages?ack=stored"), "1");
-String command = "subscribe d.wild.> --durable wild --from earliest --count 1";
+    @Test
+    void aForgottenPatternOptionDoesNotBindADurableName() {
+        post(200, request("d.wild.x/messages?ack=stored"), "1");
+        String command = "subscribe d.wild.> --durable wild --from earliest --count 1";
 
-assertThat(node.run(ExitCode.FAILED, command).err()).contains("add --pattern");
-assertThat(node.run(ExitCode.OK, command + " --pattern").out()).isEqualTo("1\n");
-}
+        assertThat(node.run(ExitCode.FAILED, command).err()).contains("add --pattern");
+        assertThat(node.run(ExitCode.OK, command + " --pattern").out()).isEqualTo("1\n");
+    }
 
-@Test
-void theCommandContinuesAfterTheLastMessageThatItWroteOut() {
-post(200, request("d.command/batch?ack=stored"), IntStream.rangeClosed(1, 5002).mapToObj(i -> "{\"value\":\"" + i + "\"}").collect(Collectors.joining(",", "{\"messages\":[", "]}")));
-assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --from earliest --count 5000").out()).hasLineCount(5000).endsWith("\n5000\n");
+    @Test
+    void theCommandContinuesAfterTheLastMessageThatItWroteOut() {
+        post(
+                200,
+                request("d.command/batch?ack=stored"),
+                IntStream.rangeClosed(1, 5002)
+                        .mapToObj(i -> "{\"value\":\"" + i + "\"}")
+                        .collect(Collectors.joining(",", "{\"messages\":[", "]}")));
+        assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --from earliest --count 5000")
+                        .out())
+                .hasLineCount(5000)
+                .endsWith("\n5000\n");
 
-OutputStream full = new OutputStream() {
-@Override
-public void write(int value) throws IOException {
-throw new IOException("no space left on device");
-}
-};
-Console failing = new Console(full, OutputStream.nullOutputStream(), new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
-new TestConsole().run(new SubscribeCommand(failing), "d.command", "--durable", "c", "--node", node.config.toString());
-assertThat(failing.outFailed()).isTrue();
+        OutputStream full = new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                throw new IOException("no space left on device");
+            }
+        };
+        Console failing = new Console(
+                full,
+                OutputStream.nullOutputStream(),
+                new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
+        new TestConsole()
+                .run(new SubscribeCommand(failing), "d.command", "--durable", "c", "--node", node.config.toString());
+        assertThat(failing.outFailed()).isTrue();
 
-assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --count 2").out()).isEqualTo("5001\n5002\n");
-}
+        assertThat(node.run(ExitCode.OK, "subscribe d.command --durable c --count 2")
+                        .out())
+                .isEqualTo("5001\n5002\n");
+    }
 
-@Test
-void theLastStoredMessageComesFirstAndResumingContinuesAfterIt() throws Exception {
-assertThat(node.run(ExitCode.OK, "publish d.last old --ack stored").out()).isEqualTo("1: stored on 1 node\n");
-node.run(ExitCode.OK, "publish d.last new --ack stored --copies 1");
-String id;
-try (EventReader reader = new EventReader(CLIENT, request("d.last/messages?from=last"))) {
-assertThat(reader.nextValue()).isEqualTo("new");
-reader.next("replayed");
-id = reader.lastId;
-}
-node.run(ExitCode.OK, "publish d.last missed --ack stored");
+    @Test
+    void theLastStoredMessageComesFirstAndResumingContinuesAfterIt() throws Exception {
+        assertThat(node.run(ExitCode.OK, "publish d.last old --ack stored").out())
+                .isEqualTo("1: stored on 1 node\n");
+        node.run(ExitCode.OK, "publish d.last new --ack stored --copies 1");
+        String id;
+        try (EventReader reader = new EventReader(CLIENT, request("d.last/messages?from=last"))) {
+            assertThat(reader.nextValue()).isEqualTo("new");
+            reader.next("replayed");
+            id = reader.lastId;
+        }
+        node.run(ExitCode.OK, "publish d.last missed --ack stored");
 
-try (EventReader reader = new EventReader(CLIENT, request("d.last/messages?from=last").header("Last-Event-ID", id))) {
-assertThat(reader.nextValue()).isEqualTo("missed");
-reader.next("replayed");
-}
-}
+        try (EventReader reader =
+                new EventReader(CLIENT, request("d.last/messages?from=last").header("Last-Event-ID", id))) {
+            assertThat(reader.nextValue()).isEqualTo("missed");
+            reader.next("replayed");
+        }
+    }
 
-@Test
-void tooFewCopiesAreAFailureThatAKeyRepeats() {
-HttpRequest.Builder request = request("d.copies/messages?ack=stored&copies=2&timeout=200ms").header("Idempotency-Key", "copies");
+    @Test
+    void tooFewCopiesAreAFailureThatAKeyRepeats() {
+        HttpRequest.Builder request =
+                request("d.copies/messages?ack=stored&copies=2&timeout=200ms").header("Idempotency-Key", "copies");
 
-assertThat(post(504, request, "m")).isEqualTo(post(504, request, "m"));
-node.run(ExitCode.FAILED, "publish d.copies m --ack stored --copies 2 --timeout 200ms");
-}
+        assertThat(post(504, request, "m")).isEqualTo(post(504, request, "m"));
+        node.run(ExitCode.FAILED, "publish d.copies m --ack stored --copies 2 --timeout 200ms");
+    }
 
-@Test
-void aTokenIsLimitedToItsPatterns() throws Exception {
-post(403, request(node, OTHER, "d.a/messages"), "m");
-post(403, request(node, OTHER, "t.a.b/batch"), "{}");
-assertThat(status(request(node, OTHER, "d.a/messages?slow=block"))).isEqualTo(403);
-assertThat(status(request(node, OTHER, "t.a/messages"))).isEqualTo(403);
-assertThat(status(request(node, OTHER, "d.%3E/messages?pattern=true"))).isEqualTo(403);
-assertThat(status(request(node, OTHER, "d.*/messages?pattern=true"))).isEqualTo(200);
-}
+    @Test
+    void aTokenIsLimitedToItsPatterns() throws Exception {
+        post(403, request(node, OTHER, "d.a/messages"), "m");
+        post(403, request(node, OTHER, "t.a.b/batch"), "{}");
+        assertThat(status(request(node, OTHER, "d.a/messages?slow=block"))).isEqualTo(403);
+        assertThat(status(request(node, OTHER, "t.a/messages"))).isEqualTo(403);
+        assertThat(status(request(node, OTHER, "d.%3E/messages?pattern=true"))).isEqualTo(403);
+        assertThat(status(request(node, OTHER, "d.*/messages?pattern=true"))).isEqualTo(200);
+    }
 
-@Test
-void revokingATokenEndsItsSubscriptionsAndNoOthers() throws Exception {
-String guest = "guest0123456789abcdef";
-Files.writeString(directory.resolve("topic-tokens.conf"), TOKENS + "guest { subscribe = [t.guest], token = " + guest + " }");
-node.run(ExitCode.OK, "reload");
-try (EventReader revoked = ready(request(node, guest, "t.guest/messages")); EventReader kept = ready(request("t.guest/messages"))) {
-Files.writeString(directory.resolve("topic-tokens.conf"), TOKENS);
-assertThat(node.run(ExitCode.OK, "reload").out()).contains("topic token guest = revoked");
-post(200, request("t.guest/messages"), "m");
+    @Test
+    void revokingATokenEndsItsSubscriptionsAndNoOthers() throws Exception {
+        String guest = "guest0123456789abcdef";
+        Files.writeString(
+                directory.resolve("topic-tokens.conf"),
+                TOKENS + "guest { subscribe = [t.guest], token = " + guest + " }");
+        node.run(ExitCode.OK, "reload");
+        try (EventReader revoked = ready(request(node, guest, "t.guest/messages"));
+                EventReader kept = ready(request("t.guest/messages"))) {
+            Files.writeString(directory.resolve("topic-tokens.conf"), TOKENS);
+            assertThat(node.run(ExitCode.OK, "reload").out()).contains("topic token guest = revoked");
+            post(200, request("t.guest/messages"), "m");
 
-assertThat(revoked.next("error").toString()).contains("revoked");
-assertThat(kept.nextValue()).isEqualTo("m");
-assertThat(status(request(node, guest, "t.guest/messages"))).isEqualTo(401);
-}
-}
+            assertThat(revoked.next("error").toString()).contains("revoked");
+            assertThat(kept.nextValue()).isEqualTo("m");
+            assertThat(status(request(node, guest, "t.guest/messages"))).isEqualTo(401);
+        }
+    }
 
-@Test
-void aThousandSubscribersLeaveRoomForTheOperator() throws Exception {
-List<EventReader> readers = new ArrayList<>();
-try (TopicNode full = new TopicNode(directory, "full", "")) {
-for (int i = 0; i < 1000; i++) {
-readers.add(ready(request(full, SHOP, "t.many/messages")));
-}
-assertThat(status(request(full, SHOP, "t.many/messages"))).isEqualTo(503);
+    @Test
+    void aThousandSubscribersLeaveRoomForTheOperator() throws Exception {
+        List<EventReader> readers = new ArrayList<>();
+        try (TopicNode full = new TopicNode(directory, "full", "")) {
+            for (int i = 0; i < 1000; i++) {
+                readers.add(ready(request(full, SHOP, "t.many/messages")));
+            }
+            assertThat(status(request(full, SHOP, "t.many/messages"))).isEqualTo(503);
 
-post(200, request(full, SHOP, "t.many/messages"), "m");
-full.run(ExitCode.OK, "status");
-assertThat(full.run(ExitCode.OK, "subscribe t.many --from 1 --count 1").out()).isEqualTo("m\n");
-for (EventReader reader : readers) {
-assertThat(reader.nextValue()).isEqualTo("m");
-}
-} finally {
-for (EventReader reader : readers) {
-reader.close();
-}
-}
-}
+            post(200, request(full, SHOP, "t.many/messages"), "m");
+            full.run(ExitCode.OK, "status");
+            assertThat(full.run(ExitCode.OK, "subscribe t.many --from 1 --count 1")
+                            .out())
+                    .isEqualTo("m\n");
+            for (EventReader reader : readers) {
+                assertThat(reader.nextValue()).isEqualTo("m");
+            }
+        } finally {
+            for (EventReader reader : readers) {
+                reader.close();
+            }
+        }
+    }
 
-@Test
-void publishersThatWereDroppedWhileAClientWasAwayAreAnInterruption() throws Exception {
-try (TopicNode small = new TopicNode(directory, "small", "live.tombstone-limit = 2")) {
-String id;
-try (EventReader reader = ready(request(small, SHOP, "t.dropped/messages"))) {
-id = reader.lastId;
-}
-for (int i = 0; i < 6; i++) {
-small.run(ExitCode.OK, "publish t.dropped m --ack all");
-}
-try (EventReader reader = new EventReader(CLIENT, request(small, SHOP, "t.dropped/messages").header("Last-Event-ID", id))) {
-assertThat(reader.next("gap").toString()).contains("INTERRUPTED");
-}
-}
-}
+    @Test
+    void publishersThatWereDroppedWhileAClientWasAwayAreAnInterruption() throws Exception {
+        try (TopicNode small = new TopicNode(directory, "small", "live.tombstone-limit = 2")) {
+            String id;
+            try (EventReader reader = ready(request(small, SHOP, "t.dropped/messages"))) {
+                id = reader.lastId;
+            }
+            for (int i = 0; i < 6; i++) {
+                small.run(ExitCode.OK, "publish t.dropped m --ack all");
+            }
+            try (EventReader reader = new EventReader(
+                    CLIENT, request(small, SHOP, "t.dropped/messages").header("Last-Event-ID", id))) {
+                assertThat(reader.next("gap").toString()).contains("INTERRUPTED");
+            }
+        }
+    }
 }
