@@ -120,8 +120,9 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
             paramLabel = "NAME",
             split = ",",
             defaultValue = "banyan,tcp-tree,jgroups,nats",
-            description = "Systems to measure, in this order; aeron, pekko, banyan-durable and nats-jetstream are also available (default:"
-                    + " ${DEFAULT-VALUE}).")
+            description =
+                    "Systems to measure, in this order; aeron, pekko, banyan-durable and nats-jetstream are also available (default:"
+                            + " ${DEFAULT-VALUE}).")
     private List<String> contestants = List.of();
 
     @Option(

@@ -51,7 +51,8 @@ final class DurableSurvey {
         this.queries = queries;
         queries.respond(
                 QUERY,
-                () -> CompletableFuture.completedFuture(this).thenComposeAsync(DurableSurvey::ownPart, context.host.loop()));
+                () -> CompletableFuture.completedFuture(this)
+                        .thenComposeAsync(DurableSurvey::ownPart, context.host.loop()));
     }
 
     /** Any thread. */

@@ -1,21 +1,23 @@
 package dev.banyan.bench.live.fanout;
 
 import java.util.ArrayDeque;
-import java.util.concurrent.CompletableFuture;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+
 /** Limits the unacknowledged messages of a publisher, equally for all systems that store them. One thread. */
 public final class AckWindow {
-private static final int MESSAGES_MAX = 1000;
-private static final long TIMEOUT_SECONDS = 30;
+    private static final int MESSAGES_MAX = 1000;
+    private static final long TIMEOUT_SECONDS = 30;
 
-private final Queue<CompletableFuture<?>> pending = new ArrayDeque<>();
+    private final Queue<CompletableFuture<?>> pending = new ArrayDeque<>();
 
-/** Adds an acknowledgement, and waits until there is room for another. Throws if an earlier one has failed. */
-public void add(CompletableFuture<?> acknowledgement) throws Exception {
-pending.add(acknowledgement);
-while (pending.size() >= MESSAGES_MAX || (!pending.isEmpty() && pending.element().isDone())) {
-pending.remove().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-}
-}
+    /** Adds an acknowledgement, and waits until there is room for another. Throws if an earlier one has failed. */
+    public void add(CompletableFuture<?> acknowledgement) throws Exception {
+        pending.add(acknowledgement);
+        while (pending.size() >= MESSAGES_MAX
+                || (!pending.isEmpty() && pending.element().isDone())) {
+            pending.remove().get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        }
+    }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.bench.live.fanout;
 
-import dev.banyan.overlay.Topic;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.member.BenchMember;
@@ -8,6 +7,7 @@ import dev.banyan.bench.live.member.Outgoing;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.Topic;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -47,7 +47,7 @@ public class BanyanPeer implements Peer {
                                 "banyan.edge-seeds",
                                 List.of(seat.publisherHost() + ":" + seat.port())));
         settings.putAll(settings(seat));
-member = BenchMember.start("node-" + seat.index(), List.of(), settings);
+        member = BenchMember.start("node-" + seat.index(), List.of(), settings);
         member.join();
         return Wire.object();
     }
@@ -70,16 +70,14 @@ member = BenchMember.start("node-" + seat.index(), List.of(), settings);
     }
 
     Map<String, Object> settings(Seat own) {
-return Map.of();
-}
+        return Map.of();
+    }
 
-Publisher<byte[]> publisher(Topic<byte[]> topic) {
-return topic.publisher();
-}
+    Publisher<byte[]> publisher(Topic<byte[]> topic) {
+        return topic.publisher();
+    }
 
-
-
-private void received(Delivery.Message<byte[]> message) {
+    private void received(Delivery.Message<byte[]> message) {
         Objects.requireNonNull(receiver).received(ByteBuffer.wrap(message.value()), 0);
     }
 

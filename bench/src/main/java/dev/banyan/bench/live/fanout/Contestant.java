@@ -13,16 +13,16 @@ public enum Contestant {
     /** Banyan's topics. */
     BANYAN("dev.banyan.bench.live.fanout.BanyanPeer", false, null),
     /** A durable topic of Banyan, which the publisher's node stores. */
-BANYAN_DURABLE("dev.banyan.bench.live.fanout.DurableBanyanPeer", false, null),
-/** A bare tree of sockets. */
+    BANYAN_DURABLE("dev.banyan.bench.live.fanout.DurableBanyanPeer", false, null),
+    /** A bare tree of sockets. */
     TCP_TREE("dev.banyan.bench.live.fanout.TcpTree", false, null),
     /** JGroups over TCP. */
     JGROUPS("dev.banyan.bench.live.peers.JGroupsPeer", true, null),
     /** NATS: a server in the middle, which the publisher's process runs. */
     NATS("dev.banyan.bench.live.peers.NatsPeer", true, "nats-server"),
     /** NATS JetStream with one replica in a file store. */
-NATS_JETSTREAM("dev.banyan.bench.live.peers.JetStreamPeer", true, "nats-server"),
-/** Aeron over UDP, one destination per subscriber. */
+    NATS_JETSTREAM("dev.banyan.bench.live.peers.JetStreamPeer", true, "nats-server"),
+    /** Aeron over UDP, one destination per subscriber. */
     AERON("dev.banyan.bench.live.peers.AeronPeer", true, null),
     /** The topics of Pekko's typed actors. */
     PEKKO("dev.banyan.bench.live.peers.PekkoPeer", true, null);
@@ -50,15 +50,16 @@ NATS_JETSTREAM("dev.banyan.bench.live.peers.JetStreamPeer", true, "nats-server")
     /** Whether members find each other in whatever order they start. */
     boolean startsTogether() {
         return this == BANYAN || this == BANYAN_DURABLE;
-}
+    }
 
-/** When a stored message is acknowledged; empty for a system that stores none. */
-Optional<String> syncPolicy() {
-return switch (this) {
-case BANYAN_DURABLE -> Optional.of("one copy, acknowledged after it is synced to disk");
-case NATS_JETSTREAM -> Optional.of("one copy, acknowledged before it is synced to disk (the server's default)");
-default -> Optional.empty();
-};
+    /** When a stored message is acknowledged; empty for a system that stores none. */
+    Optional<String> syncPolicy() {
+        return switch (this) {
+            case BANYAN_DURABLE -> Optional.of("one copy, acknowledged after it is synced to disk");
+            case NATS_JETSTREAM ->
+                Optional.of("one copy, acknowledged before it is synced to disk (the server's default)");
+            default -> Optional.empty();
+        };
     }
 
     String peerClass() {

@@ -1,37 +1,46 @@
 package dev.banyan.bench.live.fanout;
 
-import dev.banyan.overlay.PublisherOptions;
-import java.util.List;
-import java.util.Objects;
 import dev.banyan.overlay.AckRequirement;
-import java.nio.ByteBuffer;
-import java.util.Map;
-import org.jspecify.annotations.Nullable;
-import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Topic;
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /** As {@link BanyanPeer}, but the publisher's node stores each message, and acknowledges it after the sync. */
 public final class DurableBanyanPeer extends BanyanPeer {
-private final AckWindow window = new AckWindow();
-private @Nullable Publisher<byte[]> stored;
+    private final AckWindow window = new AckWindow();
+    private @Nullable Publisher<byte[]> stored;
 
-/** Instantiated by name. */
-public DurableBanyanPeer() {}
+    /** Instantiated by name. */
+    public DurableBanyanPeer() {}
 
-@Override
-Map<String, Object> settings(Seat own) {
-// The window limits the publisher, so the buffer must hold all of it.
-return own.publishes() ? Map.of("banyan.state-directory", own.directory(), "banyan.topic.durable", List.of(">"), "banyan.topic.publish-buffer", "1GiB") : Map.of();
-}
+    @Override
+    Map<String, Object> settings(Seat own) {
+        // The window limits the publisher, so the buffer must hold all of it.
+        return own.publishes()
+                ? Map.of(
+                        "banyan.state-directory",
+                        own.directory(),
+                        "banyan.topic.durable",
+                        List.of(">"),
+                        "banyan.topic.publish-buffer",
+                        "1GiB")
+                : Map.of();
+    }
 
-@Override
-Publisher<byte[]> publisher(Topic<byte[]> topic) {
-stored = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
-return stored;
-}
+    @Override
+    Publisher<byte[]> publisher(Topic<byte[]> topic) {
+        stored = topic.publisher(PublisherOptions.defaults(), AckRequirement.stored(1));
+        return stored;
+    }
 
-@Override
-@SuppressWarnings("ByteBufferBackingArray") // The benchmark allocates the buffer with an array of its own.
-public void publish(ByteBuffer message) throws Exception {
-window.add(Objects.requireNonNull(stored).publish(message.array()).toCompletableFuture());
-}
+    @Override
+    @SuppressWarnings("ByteBufferBackingArray") // The benchmark allocates the buffer with an array of its own.
+    public void publish(ByteBuffer message) throws Exception {
+        window.add(Objects.requireNonNull(stored).publish(message.array()).toCompletableFuture());
+    }
 }

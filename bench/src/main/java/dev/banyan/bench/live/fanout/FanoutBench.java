@@ -41,8 +41,9 @@ public final class FanoutBench {
     public FanoutReport run() {
         List<Contestant> present =
                 options.contestants().stream().filter(this::takesPart).toList();
-        present.forEach(contestant -> contestant.syncPolicy().ifPresent(policy -> watcher.note(contestant.label() + " stores " + policy)));
-Optional<HostNetwork> network = options.conditions()
+        present.forEach(contestant ->
+                contestant.syncPolicy().ifPresent(policy -> watcher.note(contestant.label() + " stores " + policy)));
+        Optional<HostNetwork> network = options.conditions()
                 .linkRate()
                 .map(rate -> new HostNetwork(options.subscribers() + 1, host -> rate, Duration.ZERO));
         BenchHosts hosts = network.isPresent() ? network.get() : BenchHosts.LOOPBACK;

@@ -127,7 +127,10 @@ public record FanoutReport(
                 options.conditions().tuned(),
                 options.conditions().linkRate().map(BitRate::bitsPerSecond).orElse(0L),
                 contestants,
-                (turns.containsKey(Contestant.BANYAN) || turns.containsKey(Contestant.BANYAN_DURABLE)) && turns.size() > 1 ? comparison(options, turns) : null,
+                (turns.containsKey(Contestant.BANYAN) || turns.containsKey(Contestant.BANYAN_DURABLE))
+                                && turns.size() > 1
+                        ? comparison(options, turns)
+                        : null,
                 Machine.current());
     }
 
@@ -168,7 +171,8 @@ public record FanoutReport(
                 .filter(each -> each.getKey().rival())
                 .map(Map.Entry::getValue)
                 .toList();
-        List<@Nullable FanoutTurn> own = Objects.requireNonNull(turns.getOrDefault(Contestant.BANYAN, turns.get(Contestant.BANYAN_DURABLE)));
+        List<@Nullable FanoutTurn> own =
+                Objects.requireNonNull(turns.getOrDefault(Contestant.BANYAN, turns.get(Contestant.BANYAN_DURABLE)));
         List<@Nullable FanoutTurn> tree = turns.get(Contestant.TCP_TREE);
         List<List<@Nullable FanoutTurn>> trees = tree == null ? List.of() : List.of(tree);
         ToDoubleFunction<FanoutTurn> p99 = turn -> turn.latencies().p99Millis();

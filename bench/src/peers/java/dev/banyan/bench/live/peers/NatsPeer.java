@@ -1,11 +1,10 @@
 package dev.banyan.bench.live.peers;
 
-import io.nats.client.MessageHandler;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.fanout.Peer;
 import io.nats.client.Connection;
-import io.nats.client.Dispatcher;
+import io.nats.client.MessageHandler;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import java.nio.ByteBuffer;
@@ -44,22 +43,22 @@ public class NatsPeer implements Peer {
                 .build());
         connection = opened;
         attach(opened, seat, message -> receiver.received(ByteBuffer.wrap(message.getData()), 0));
-opened.flush(PATIENCE); // the server has the subscription when it has answered
-return Wire.object().put("address", address);
-}
+        opened.flush(PATIENCE); // the server has the subscription when it has answered
+        return Wire.object().put("address", address);
+    }
 
-boolean usesJetStream() {
-return false;
-}
+    boolean usesJetStream() {
+        return false;
+    }
 
-/** Prepares a new connection for publishing, or subscribes. */
-void attach(Connection opened, Seat seat, MessageHandler handler) throws Exception {
-if (!seat.publishes()) {
-opened.createDispatcher(handler).subscribe(SUBJECT);
-}
-}
+    /** Prepares a new connection for publishing, or subscribes. */
+    void attach(Connection opened, Seat seat, MessageHandler handler) throws Exception {
+        if (!seat.publishes()) {
+            opened.createDispatcher(handler).subscribe(SUBJECT);
+        }
+    }
 
-@Override
+    @Override
     public void connect(List<JsonNode> all) {
         // The server knows every subscriber that is open.
     }
@@ -69,10 +68,10 @@ opened.createDispatcher(handler).subscribe(SUBJECT);
         byte[] copy = new byte[message.remaining()];
         message.get(copy);
         send(copy);
-}
+    }
 
-void send(byte[] copy) throws Exception {
-Objects.requireNonNull(connection).publish(SUBJECT, copy);
+    void send(byte[] copy) throws Exception {
+        Objects.requireNonNull(connection).publish(SUBJECT, copy);
     }
 
     @Override

@@ -1,6 +1,5 @@
 package dev.banyan.bench.live.peers;
 
-import java.util.ArrayList;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -11,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -34,11 +34,11 @@ final class NatsServer implements AutoCloseable {
     static NatsServer start(Path directory, String host, boolean jetStream) throws IOException {
         Files.createDirectories(directory);
         Path program = Programs.find(PROGRAM).orElseThrow(() -> new IOException(PROGRAM + " is not on the PATH"));
-        List<String> command =
-                new ArrayList<>(List.of(program.toString(), "--addr=" + host, "--port=-1", "--ports_file_dir=" + directory));
-if (jetStream) {
-command.addAll(List.of("--jetstream", "--store_dir=" + directory));
-}
+        List<String> command = new ArrayList<>(
+                List.of(program.toString(), "--addr=" + host, "--port=-1", "--ports_file_dir=" + directory));
+        if (jetStream) {
+            command.addAll(List.of("--jetstream", "--store_dir=" + directory));
+        }
         return new NatsServer(
                 new ProcessBuilder(Tether.endsWithThisProcess(command))
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)

@@ -29,7 +29,8 @@ class PackageDirectionTest {
             "overlay.transfers..",
             "overlay.fetch..",
             "overlay.release..",
-            "overlay.topic..", "overlay.topicstore..",
+            "overlay.topic..",
+            "overlay.topicstore..",
             "overlay.state..");
 
     /** @param knows packages of Banyan that {@code name} may use besides itself; {@code ..} includes those below */
@@ -301,7 +302,9 @@ class PackageDirectionTest {
                         "overlay.signing",
                         "overlay.state",
                         "overlay.state.core",
-                        "overlay.topic", "overlay.topicstore", "overlay.transfers",
+                        "overlay.topic",
+                        "overlay.topicstore",
+                        "overlay.transfers",
                         "tree.."),
                 Part.of(
                         "overlay.transfers",
@@ -356,10 +359,21 @@ class PackageDirectionTest {
                         "overlay.state.core",
                         "overlay.link..",
                         "tree.."),
-                Part.of("overlay.topicstore", "overlay", "overlay.buffer", "overlay.listener", "overlay.live", "overlay.live.core", "overlay.state..", "overlay.status", "tree.protocol", "tree.config"),
-Part.of(
+                Part.of(
+                        "overlay.topicstore",
+                        "overlay",
+                        "overlay.buffer",
+                        "overlay.listener",
+                        "overlay.live",
+                        "overlay.live.core",
+                        "overlay.state..",
+                        "overlay.status",
+                        "tree.protocol",
+                        "tree.config"),
+                Part.of(
                         "overlay.topic",
-                        "overlay", "overlay.topicstore",
+                        "overlay",
+                        "overlay.topicstore",
                         "overlay.buffer",
                         "overlay.listener",
                         "overlay.live",
@@ -387,10 +401,19 @@ Part.of(
                         "tree.config"),
                 Part.of("server.admin.console"),
                 Part.of("server.admin.json", "overlay", "overlay.status"),
-                Part.of("server.admin", "overlay.live.core", "overlay.topic", "overlay", "overlay.status", "server.admin.json", "tree.config"),
+                Part.of(
+                        "server.admin",
+                        "overlay.live.core",
+                        "overlay.topic",
+                        "overlay",
+                        "overlay.status",
+                        "server.admin.json",
+                        "tree.config"),
                 Part.of(
                         "server.admin.routes",
-                        "overlay.live.core", "overlay.topic", "overlay",
+                        "overlay.live.core",
+                        "overlay.topic",
+                        "overlay",
                         "overlay.admission",
                         "overlay.status",
                         "server.admin",
@@ -586,7 +609,8 @@ Part.of(
                         "overlay.node.config"),
                 Part.of(
                         "server.cli.messaging",
-                        "server.admin", "server.cli",
+                        "server.admin",
+                        "server.cli",
                         "server.cli.text",
                         "server.cli.client",
                         "server.cli.options",

@@ -75,6 +75,7 @@ final class TopicAccess {
     }
 
     /** Fails a wait when the token is revoked. */
+    @SuppressWarnings("CollectionUndefinedEquality") // by identity
     <T> CompletionStage<T> unlessRevoked(CompletionStage<T> stage) {
         CompletableFuture<T> wait = stage.toCompletableFuture().copy();
         waits.add(wait);

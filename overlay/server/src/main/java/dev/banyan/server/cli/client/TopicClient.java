@@ -52,7 +52,8 @@ public final class TopicClient {
 
     /** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
     public void acknowledge(String topic, String durableName, String ack, boolean end) {
-        connection.post(target(topic, "ack", Map.of("durable", durableName)), Map.of("ack", ack, "end", end));
+        connection.post(
+                target(topic, "ack", Map.of("durable", durableName)), Map.<String, Object>of("ack", ack, "end", end));
     }
 
     private static String target(String topic, String action, Map<String, String> parameters) {
