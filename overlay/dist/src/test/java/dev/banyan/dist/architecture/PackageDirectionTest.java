@@ -609,6 +609,7 @@ class PackageDirectionTest {
                         "overlay.node.config"),
                 Part.of(
                         "server.cli.messaging",
+                        "overlay.status",
                         "server.admin",
                         "server.cli",
                         "server.cli.text",
