@@ -20,6 +20,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -42,6 +43,10 @@ final class SubscribeRoutes extends AllDirectives {
 
     private static final String DISPATCHER = "pekko.actor.http-subscriber-dispatcher";
     private static final int CHUNK_BYTES = 32 << 10;
+
+    /** Messages wait this long for the {@code ready} line. A node that is cut off then sends what it has. */
+    private static final long READY_WAIT_MILLIS = 500;
+
     private static final String ACK_FORM =
             "; send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true";
 
@@ -191,10 +196,15 @@ final class SubscribeRoutes extends AllDirectives {
     private static Source<SubscriptionEvent, NotUsed> withReady(
             Source<SubscriptionEvent, Subscription> source, OpenStreams limit) {
         CompletableFuture<List<SubscriptionEvent>> ready = new CompletableFuture<>();
+        CompletableFuture<List<SubscriptionEvent>> early =
+                ready.copy().completeOnTimeout(List.of(), READY_WAIT_MILLIS, TimeUnit.MILLISECONDS);
+        CompletionStage<List<SubscriptionEvent>> late =
+                early.thenCombine(ready, (sent, event) -> sent.isEmpty() ? event : List.of());
         return source.watchTermination(limit::counted)
                 // An error would overtake the messages in later buffers; a line does not.
                 .recover(OpenStreams.failed(error -> SubscriptionEvent.of(TopicLine.error(error))))
-                .merge(Source.completionStage(ready).mapConcat(event -> event))
+                .prependLazy(Source.completionStage(early).mapConcat(event -> event))
+                .merge(Source.completionStage(late).mapConcat(event -> event))
                 .mapMaterializedValue(subscription -> {
                     subscription
                             .ready()
