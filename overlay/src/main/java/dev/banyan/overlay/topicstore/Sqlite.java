@@ -1,5 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
+import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -7,11 +9,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.stream.Stream;
 import org.sqlite.JDBC;
+import org.sqlite.SQLiteJDBCLoader;
 
 /** A connection to an SQLite file whose commits are synced. The only class that refers to the library. Blocks; one thread at a time. */
 final class Sqlite implements AutoCloseable {
@@ -25,10 +30,15 @@ final class Sqlite implements AutoCloseable {
         void run() throws SQLException;
     }
 
+    private static final String LIBRARY_DIRECTORY = "org.sqlite.tmpdir";
+
+    private static boolean loaded;
+
     private final Connection connection;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
 
     Sqlite(Path file) throws SQLException {
+        loadLibrary();
         Properties options = new Properties();
         options.setProperty("jdbc.get_generated_keys", "false");
         options.setProperty("busy_timeout", "10000");
@@ -44,6 +54,33 @@ final class Sqlite implements AutoCloseable {
         } catch (SQLException e) {
             connection.close();
             throw e;
+        }
+    }
+
+    /** The driver deletes its unpacked library only at a regular exit, so every kill would leave a copy. */
+    private static synchronized void loadLibrary() throws SQLException {
+        if (loaded) {
+            return;
+        }
+        String configured = System.getProperty(LIBRARY_DIRECTORY);
+        Path parent = Path.of(System.getProperty(LIBRARY_DIRECTORY, System.getProperty("java.io.tmpdir", ".")));
+        try {
+            Path own = Files.createTempDirectory(parent, "banyan-sqlite");
+            System.setProperty(LIBRARY_DIRECTORY, own.toString());
+            try {
+                loaded = SQLiteJDBCLoader.initialize();
+            } finally {
+                System.getProperties().compute(LIBRARY_DIRECTORY, (key, temporary) -> configured);
+                try (Stream<Path> files = Files.walk(own)) {
+                    // Windows refuses to delete a loaded library.
+                    files.sorted(Comparator.reverseOrder()).map(Path::toFile).forEach(File::delete);
+                }
+            }
+        } catch (Exception e) {
+            throw new SQLException(
+                    "cannot load SQLite from " + parent + ": " + e + "; set the system property " + LIBRARY_DIRECTORY
+                            + " to a writable directory that is not mounted noexec",
+                    e);
         }
     }
 
