@@ -21,6 +21,7 @@ public final class ListenOptions {
     private Map<PublisherId, Long> processed = Map.of();
     private Optional<Instant> since = Optional.empty();
     private boolean last;
+    private boolean resumes;
     private Optional<String> durableName = Optional.empty();
     private Optional<BiConsumer<Delivery<?>, Exception>> errorHandler = Optional.empty();
 
@@ -33,6 +34,7 @@ public final class ListenOptions {
         copy.processed = processed;
         copy.since = since;
         copy.last = last;
+        copy.resumes = resumes;
         copy.durableName = durableName;
         copy.errorHandler = errorHandler;
         return copy;
@@ -55,7 +57,10 @@ public final class ListenOptions {
         return options;
     }
 
-    /** Returns options that start with each publisher's first message at or after a time, by the publisher's clock. */
+    /**
+     * Returns options that start with each publisher's first message at or after a time, by the publisher's clock. If no node stores the topic and the time
+     * is more than {@code banyan.live.retain} ago, the first delivery is a notice of interruption.
+     */
     public static ListenOptions since(Instant time) {
         ListenOptions options = of(SubscribeOptions.from(1));
         options.since = Optional.of(time);
@@ -70,6 +75,7 @@ public final class ListenOptions {
     public static ListenOptions after(Map<PublisherId, Long> processed) {
         ListenOptions options = of(SubscribeOptions.from(1));
         options.processed = Map.copyOf(processed);
+        options.resumes = true;
         return options;
     }
 
@@ -88,6 +94,11 @@ public final class ListenOptions {
     /** Returns the number of the last message to skip, by publisher. */
     public Map<PublisherId, Long> processed() {
         return processed;
+    }
+
+    /** Returns whether these options continue an earlier subscription; see {@link #after(Map)}. */
+    public boolean resumes() {
+        return resumes;
     }
 
     /** Returns the time at which the publishers start that are not in {@link #processed}. */

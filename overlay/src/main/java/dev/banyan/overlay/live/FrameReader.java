@@ -94,7 +94,12 @@ final class FrameReader {
             case FrameKinds.UNAVAILABLE -> new RecoveryMessage.Unavailable(stream());
             case FrameKinds.COVERAGE ->
                 new RecoveryMessage.Coverage(
-                        node(), in.flag("partial coverage"), in.flag("ended root"), offset("number of losses"), age());
+                        node(),
+                        in.flag("partial coverage"),
+                        in.flag("ended root"),
+                        offset("number of losses"),
+                        age(),
+                        age());
             case FrameKinds.DROPPED ->
                 new RecoveryMessage.Dropped(in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), age());
             case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), age(), age());

@@ -312,6 +312,7 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         flag(message.ended());
         out.number(message.losses());
         out.number(message.lossAgeNanos());
+        out.number(message.retainNanos());
     }
 
     @Override

@@ -10,6 +10,7 @@ import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.topicstore.ReplayRequest;
 import dev.banyan.overlay.topicstore.StoredSubscription;
+import java.time.Instant;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,9 @@ final class SubscriptionReader<T> {
                 wiring.durable().flatMap(stores -> stores.subscribe(request)).orElse(null);
         if (replay == null) {
             reception.skip(options.processed(), options.startTime());
+            if (startsBeforeRetention(options)) {
+                inbox.interrupted();
+            }
             if (policy(options.basic().slowPolicy()) == SlowPolicy.BLOCK) {
                 reception.neverDrop();
             }
@@ -71,6 +75,14 @@ final class SubscriptionReader<T> {
             incoming = replay;
         }
         grant();
+    }
+
+    /** Publishers that closed before the retention have left no trace, so there can be no gap for them. */
+    private boolean startsBeforeRetention(ListenOptions options) {
+        return !options.resumes()
+                && options.startTime()
+                        .filter(Instant.now().minus(wiring.settings().retain())::isAfter)
+                        .isPresent();
     }
 
     private static StartAt start(SubscribeOptions.Start start) {

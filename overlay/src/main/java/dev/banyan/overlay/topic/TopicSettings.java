@@ -20,6 +20,7 @@ import java.time.Duration;
  * @param messageBytesMax longest message of this node, with what stands before its body
  * @param receiptLimit most receipts that a publisher waits for
  * @param lostLimit lost publishers that a subscription remembers
+ * @param retain how long a closed publisher's messages remain available
  */
 public record TopicSettings(
         int publishBufferBytes,
@@ -33,6 +34,7 @@ public record TopicSettings(
         int messageBytesMax,
         int receiptLimit,
         int lostLimit,
+        Duration retain,
         DurableSettings durable) {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
@@ -67,6 +69,7 @@ public record TopicSettings(
                 message,
                 live.receiptLimit(),
                 live.tombstoneLimit(),
+                live.retain(),
                 DurableSettings.from(topic, message, live.retain()));
     }
 }

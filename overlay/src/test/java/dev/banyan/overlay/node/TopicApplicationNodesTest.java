@@ -143,6 +143,16 @@ class TopicApplicationNodesTest {
     }
 
     @Test
+    void aStartTimeBeforeTheRetentionIsAnInterruption() {
+        topic("b", "history")
+                .listen(
+                        ListenOptions.since(Instant.EPOCH),
+                        delivery -> handled.add("interrupted: " + delivery.marksInterruption()));
+
+        await().untilAsserted(() -> assertThat(handled).containsExactly("interrupted: true"));
+    }
+
+    @Test
     void anAcknowledgementFailsBelowTheMinimumOfMembers() {
         Publisher<String> publisher =
                 topic("a", "counted").publisher(PublisherOptions.defaults(), AckRequirement.members(1));

@@ -91,6 +91,26 @@ class StreamMergerTest {
     }
 
     @Test
+    void aNewNameIsToldOfMessagesPublishedWhileItWaitedForAStore() {
+        rig.online();
+        position = new ReadPosition(new TopicFilter(pattern).key(), StoreMessage.ANY_TIME, Map.of());
+        StartBaseline baseline = new StartBaseline(rig.context, position, false, () -> {});
+        baseline.advance();
+        rig.pass(A_PASS);
+        rig.store(
+                "a",
+                1,
+                new Chunk(1, 1, rig.context.host.millis() * 1000, 0, chunk(1, 1).bytes()));
+        rig.online("a", "b");
+        baseline.advance();
+        rig.run();
+
+        subscribe(ALL.withDurableName("n"));
+
+        assertThat(heard).containsExactly("interrupted", "replayed");
+    }
+
+    @Test
     void reportsWhatAStoreThatStaysOfflineMayHave() {
         rig.store("a", 1, chunk(2, 2));
         rig.online("a");

@@ -1,10 +1,10 @@
 package dev.banyan.dist.console;
 
-import dev.banyan.dist.processes.NodeProcess;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.banyan.dist.processes.NodeProcess;
 import dev.banyan.server.Main;
 import dev.banyan.server.cli.RecordedConsole;
 import java.io.IOException;
@@ -46,7 +46,12 @@ class DurableTopicConsoleTest {
     @Test
     void theConsoleAndTheCommandShowStoredCopiesAndTheLagOfAName() throws IOException {
         assumeTrue(Browser.isInstalled(), "needs chromium and chromium-driver");
-        node = new NodeProcess("n1", directory, "banyan { name = n1, state-directory = \"%s\", topic.durable = [\"orders.>\"] }".formatted(directory.resolve("state"))).start();
+        node = new NodeProcess(
+                        "n1",
+                        directory,
+                        "banyan { name = n1, state-directory = \"%s\", topic.durable = [\"orders.>\"] }"
+                                .formatted(directory.resolve("state")))
+                .start();
         node.awaitTreeOf(1);
         List.of("1", "2", "3").forEach(value -> run("publish orders.<b>eu --ack stored " + value));
         run("subscribe orders.<b>eu --durable billing --from earliest --count 1");

@@ -120,7 +120,8 @@ final class Absences {
         RecoveryMessage.Coverage known = coverage;
         // A root that was silent before it ended may have sent messages that never arrived.
         if (processGone && !link.suspected && known != null && known.root().equals(link.peer)) {
-            adopt(new RecoveryMessage.Coverage(known.root(), known.partial(), true, known.losses(), 0));
+            adopt(new RecoveryMessage.Coverage(
+                    known.root(), known.partial(), true, known.losses(), 0, known.retainNanos()));
         }
         if (!link.refusedStreams.isEmpty() && (processGone || link.leaving)) {
             lostHere();
@@ -263,7 +264,8 @@ final class Absences {
         coveredBy = from;
         missRoot(message.root());
         coverageLossNanos = state.elapsedNanos() - message.lossAgeNanos();
-        adopt(new RecoveryMessage.Coverage(message.root(), message.partial(), message.ended(), message.losses(), 0));
+        adopt(new RecoveryMessage.Coverage(
+                message.root(), message.partial(), message.ended(), message.losses(), 0, message.retainNanos()));
     }
 
     /** A new root waits only for the orphan grace period, and cannot miss a member that it has never known. */
@@ -300,6 +302,7 @@ final class Absences {
             return;
         }
         coverage = next;
+        state.retainNanos = Math.max(state.settings.retain().toNanos(), next.retainNanos());
         if (next.losses() > lossesSeen.getOrDefault(next.root(), 0L)) {
             lossesSeen.put(next.root(), next.losses());
             if (lossesSeen.size() > ROOTS_MAX) {
@@ -324,7 +327,8 @@ final class Absences {
                             known.partial(),
                             known.ended(),
                             known.losses(),
-                            state.age(coverageLossNanos)));
+                            state.age(coverageLossNanos),
+                            known.retainNanos()));
         }
     }
 
@@ -387,7 +391,8 @@ final class Absences {
         // The children of a leaving root are not cut off: they look for its successor.
         boolean partial = leaving ? state.partial : !absent.isEmpty() || roster.isAnybodyMissing();
         coverageLossNanos = lossNanos;
-        adopt(new RecoveryMessage.Coverage(state.self, partial, leaving, losses, 0));
+        adopt(new RecoveryMessage.Coverage(
+                state.self, partial, leaving, losses, 0, state.settings.retain().toNanos()));
     }
 
     private void review() {

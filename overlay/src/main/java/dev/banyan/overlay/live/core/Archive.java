@@ -89,7 +89,7 @@ final class Archive {
         stream.retired = true;
         stream.retiredNanos = state.elapsedNanos() - ageNanos;
         stream.archivedNanos = state.elapsedNanos();
-        long retainNanos = state.settings.retain().toNanos();
+        long retainNanos = state.retainNanos;
         // A new root cannot tell whether absent members know an old stream, and would interrupt them if it expired.
         long leastNanos = state.root ? retainNanos / 2 : Math.min(retainNanos, SWEEP_NANOS);
         stream.offeredUntilNanos = stream.archivedNanos + Math.max(retainNanos - ageNanos, leastNanos);

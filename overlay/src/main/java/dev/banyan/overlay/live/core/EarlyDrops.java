@@ -85,6 +85,6 @@ final class EarlyDrops {
     }
 
     private boolean isExpired(long nanos) {
-        return state.age(nanos) >= state.settings.retain().toNanos();
+        return state.age(nanos) >= state.retainNanos;
     }
 }

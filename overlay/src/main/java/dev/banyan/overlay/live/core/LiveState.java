@@ -100,11 +100,15 @@ final class LiveState {
     /** The time that {@link #nowNanos} omits. */
     long pausedNanos;
 
+    /** How long ended streams are offered. Never less than at the root, which decides by its own archive whether a returning member has missed any. */
+    long retainNanos;
+
     private final Effects<LiveEffect> effects = new Effects<>();
 
     LiveState(NodeId self, LiveSettings settings) {
         this.self = self;
         this.settings = settings;
+        this.retainNanos = settings.retain().toNanos();
         this.memory = new Memory(settings);
     }
 

@@ -84,8 +84,9 @@ public sealed interface RecoveryMessage {
      * @param ended the root has stopped publishing for good; its children confirm by returning the message
      * @param losses how often this root has interrupted all subscriptions
      * @param lossAgeNanos the time since it last did
+     * @param retainNanos the retention of the root
      */
-    record Coverage(NodeId root, boolean partial, boolean ended, long losses, long lossAgeNanos)
+    record Coverage(NodeId root, boolean partial, boolean ended, long losses, long lossAgeNanos, long retainNanos)
             implements RecoveryMessage {
         @Override
         public void accept(Visitor visitor) {

@@ -19,7 +19,7 @@ class RecoveryTest extends OneNode {
     }
 
     private static RecoveryMessage coverage(NodeId root) {
-        return new RecoveryMessage.Coverage(root, false, false, 0, RecoveryMessage.AGE_NANOS_MAX);
+        return new RecoveryMessage.Coverage(root, false, false, 0, RecoveryMessage.AGE_NANOS_MAX, 180 * SECOND);
     }
 
     private static RecoveryMessage retained(long ageNanos) {
@@ -54,6 +54,18 @@ class RecoveryTest extends OneNode {
 
         assertThat(sent(RecoveryMessage.Fetch.class, effects)).containsExactly(new RecoveryMessage.Fetch(STREAM, 1));
         assertThat(only(LiveEffect.SubscriptionInterrupted.class, effects)).isEmpty();
+    }
+
+    @Test
+    void aRelayOffersAStreamForAsLongAsTheRootDoes() {
+        core = withSettings("banyan.live.retain = 5s");
+        subscribed();
+        says(LINK, retained(0));
+
+        now += 60 * SECOND;
+        core.tick(now);
+
+        assertThat(core.state.archive.offered()).hasSize(1);
     }
 
     @Test
@@ -128,7 +140,12 @@ class RecoveryTest extends OneNode {
                     case 3 -> new RecoveryMessage.Unavailable(stream);
                     case 4 ->
                         new RecoveryMessage.Coverage(
-                                node, random.nextBoolean(), random.nextBoolean(), number, anyNumber(random));
+                                node,
+                                random.nextBoolean(),
+                                random.nextBoolean(),
+                                number,
+                                anyNumber(random),
+                                anyNumber(random));
                     case 5 -> new RecoveryMessage.Absent(node, number, anyNumber(random));
                     default -> new RecoveryMessage.Supply(stream, ++aliases[link], position, number);
                 });
