@@ -1,0 +1,110 @@
+package dev.banyan.overlay.bulk.patch;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.zip.Deflater;
+
+/** Collects the values of a patch in columns, and writes them as compressed frames up to a size limit. */
+final class ColumnWriter implements Closeable {
+    private static final int FRAME_BYTES = PatchFormat.FRAME_BYTES_MAX / 2;
+
+    /** Beyond this size of the patch, speed matters more than the last per cent. */
+    private static final int THOROUGH_BYTES_MAX = 4 << 20;
+
+    private final byte[][] columns = new byte[PatchFormat.COLUMN_COUNT][64];
+    private final int[] sizes = new int[PatchFormat.COLUMN_COUNT];
+    private final Deflater deflater = new Deflater();
+    private final OutputStream out;
+    private final long bytesMax;
+    private long patchBytes;
+    private int frameBytes;
+
+    ColumnWriter(OutputStream out, long bytesMax) {
+        this.out = out;
+        this.bytesMax = bytesMax;
+    }
+
+    boolean isOverLimit() {
+        return patchBytes > bytesMax;
+    }
+
+    void header(long baseBytes, long targetBytes) throws IOException {
+        byte[] header = new byte[PatchFormat.HEADER_BYTES];
+        ByteBuffer.wrap(header)
+                .putInt(PatchFormat.MAGIC)
+                .put((byte) PatchFormat.VERSION)
+                .putLong(baseBytes)
+                .putLong(targetBytes);
+        write(header, header.length);
+    }
+
+    void number(int column, long value) throws IOException {
+        byte[] bytes = reserve(column, 10);
+        int at = sizes[column];
+        long rest = value;
+        for (; rest >>> 7 != 0; rest >>>= 7) {
+            bytes[at++] = (byte) (rest | 128);
+        }
+        bytes[at++] = (byte) rest;
+        frameBytes += at - sizes[column];
+        sizes[column] = at;
+    }
+
+    /** Adds at most one window of bytes. */
+    void bytes(int column, byte[] source, int from, int length) throws IOException {
+        byte[] bytes = reserve(column, length);
+        System.arraycopy(source, from, bytes, sizes[column], length);
+        sizes[column] += length;
+        frameBytes += length;
+    }
+
+    void endFrame() throws IOException {
+        for (int column = 0; column < columns.length; column++) {
+            int size = sizes[column];
+            byte[] packed = new byte[size];
+            int packedSize = compress(columns[column], packed);
+            write(ByteBuffer.allocate(8).putInt(size).putInt(packedSize).array(), 8);
+            write(packedSize < size ? packed : columns[column], packedSize);
+            sizes[column] = 0;
+        }
+        frameBytes = 0;
+    }
+
+    /** Compresses {@code packed.length} bytes and returns the new size, or that length if nothing is saved. */
+    private int compress(byte[] plain, byte[] packed) {
+        deflater.reset();
+        deflater.setLevel(patchBytes < THOROUGH_BYTES_MAX ? Deflater.DEFAULT_COMPRESSION : Deflater.BEST_SPEED);
+        deflater.setInput(plain, 0, packed.length);
+        deflater.finish();
+        int size = 0;
+        while (size < packed.length && !deflater.finished()) {
+            size += deflater.deflate(packed, size, packed.length - size);
+        }
+        return size;
+    }
+
+    private byte[] reserve(int column, int length) throws IOException {
+        if (frameBytes + length > FRAME_BYTES) {
+            endFrame();
+        }
+        if (sizes[column] + length > columns[column].length) {
+            columns[column] = Arrays.copyOf(columns[column], Words.powerOfTwo((long) sizes[column] + length, 1, FRAME_BYTES));
+        }
+        return columns[column];
+    }
+
+    private void write(byte[] bytes, int length) throws IOException {
+        patchBytes += length;
+        if (!isOverLimit()) {
+            out.write(bytes, 0, length);
+        }
+    }
+
+    @Override
+    public void close() {
+        deflater.end();
+    }
+}

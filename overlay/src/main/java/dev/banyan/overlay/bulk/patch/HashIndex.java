@@ -1,0 +1,67 @@
+package dev.banyan.overlay.bulk.patch;
+
+import java.io.IOException;
+
+/** Finds content by the hash of its first bytes. It holds evenly spaced positions, further apart for larger content. */
+final class HashIndex {
+    static final int KEY_BYTES = 24;
+
+    private static final int SLOT_BITS_MAX = 22;
+    private static final int SLOTS_MAX = 1 << SLOT_BITS_MAX;
+    private static final int STRIDE_BYTES_MIN = 8;
+
+    /** Ten bits of the hash, then the number of the position plus one. */
+    private final int[] slots;
+
+    private final int strideBytes;
+
+    HashIndex(PatchInput content) throws IOException {
+        long size = content.sizeBytes();
+        strideBytes = strideBytes(size);
+        slots = new int[Words.powerOfTwo(2 * size / strideBytes, 1, SLOTS_MAX)];
+        int step = Math.max(1 << 14, strideBytes);
+        byte[] buffer = new byte[(1 << 14) + KEY_BYTES - 1];
+        for (long start = 0; start < size; start += step) {
+            int count = (int) Math.min(buffer.length, size - start);
+            content.read(start, buffer, 0, count);
+            add(buffer, count, (int) (start / strideBytes) + 1);
+        }
+    }
+
+    /** Returns the distance of the indexed positions, a power of two. */
+    static int strideBytes(long contentBytes) {
+        return Words.powerOfTwo(contentBytes / (SLOTS_MAX - 2) + 1, STRIDE_BYTES_MIN, 1 << 30);
+    }
+
+    /** Returns a position that probably has the same {@link #KEY_BYTES}, or a negative number. */
+    long find(byte[] bytes, int at) {
+        long hash = hash(bytes, at);
+        int number = slots[slot(hash)] ^ check(hash);
+        return number >>> SLOT_BITS_MAX == 0 ? (number - 1L) * strideBytes : -1;
+    }
+
+    private void add(byte[] bytes, int count, int firstNumber) {
+        int number = firstNumber;
+        for (int at = 0; at + KEY_BYTES <= count; at += strideBytes) {
+            long hash = hash(bytes, at);
+            slots[slot(hash)] = check(hash) | number++;
+        }
+    }
+
+    private int slot(long hash) {
+        return (int) (hash >>> 32) & (slots.length - 1);
+    }
+
+    private static int check(long hash) {
+        return (int) (hash >>> 32) & -SLOTS_MAX;
+    }
+
+    private static long hash(byte[] bytes, int at) {
+        long hash = 0;
+        for (int i = 0; i < KEY_BYTES; i += 8) {
+            hash = (hash + Words.get(bytes, at + i)) * Words.SPREAD;
+            hash ^= hash >>> 32;
+        }
+        return hash * Words.SPREAD;
+    }
+}

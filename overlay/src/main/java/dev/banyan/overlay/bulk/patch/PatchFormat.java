@@ -1,0 +1,60 @@
+package dev.banyan.overlay.bulk.patch;
+
+/** The constants of format 1. Changing any of them makes a new format. */
+final class PatchFormat {
+    /** "BNYP". */
+    static final int MAGIC = 0x424E5950;
+
+    static final int VERSION = 1;
+    static final int HEADER_BYTES = 21;
+
+    // Columns of a frame.
+    static final int PIECES = 0;
+    static final int BLOCK_HEADERS = 1;
+    static final int SPANS = 2;
+    static final int INSERTS = 3;
+    static final int COPIES = 4;
+    static final int MOVES = 5;
+    static final int LITERALS = 6;
+    static final int COLUMN_COUNT = 7;
+
+    // Kinds of piece.
+    static final int END = 0;
+    static final int RAW = 1;
+    static final int BLOCK = 2;
+    static final int BASE_BITS = 3;
+    static final int PADDING = 4;
+
+    /** Limits the uncompressed columns of one frame together. */
+    static final int FRAME_BYTES_MAX = 1 << 20;
+
+    /** No insertion or copy crosses a multiple of this offset in its piece. */
+    static final int WINDOW_BYTES = 1 << 18;
+
+    static final int BLOCK_HEADER_BYTES_MAX = 320;
+
+    /** Starts a match token, unless {@link #ESCAPED_LITERAL} follows. */
+    static final int ESCAPE = 0xD5;
+
+    static final int ESCAPED_LITERAL = 0xFF;
+
+    private PatchFormat() {}
+
+    /** Returns the limit for the tokens of one input. */
+    static long tokenBytesMax(long inputBytes) {
+        return 4 * inputBytes + (1 << 20);
+    }
+
+    /** Returns the limit for the deflate blocks that are tokenised in one input; each costs its Huffman tables. */
+    static long blockCountMax(long inputBytes) {
+        return inputBytes / 128 + 4096;
+    }
+
+    static long zigzag(long value) {
+        return (value << 1) ^ (value >> 63);
+    }
+
+    static long unzigzag(long value) {
+        return (value >>> 1) ^ -(value & 1);
+    }
+}

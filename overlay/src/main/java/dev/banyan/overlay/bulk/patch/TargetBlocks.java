@@ -1,0 +1,117 @@
+package dev.banyan.overlay.bulk.patch;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+
+/** The deflate blocks of the target's changed gzip members, and their tokens, in temporary files. */
+final class TargetBlocks implements Closeable {
+    private static final int RECORD_BYTES = 36;
+
+    /** A member that starts this close to the end of a run of equal bytes is examined on its own. */
+    private static final int RUN_TAIL_BYTES = 1 << 14;
+
+    /** Bounds the bytes that are patched raw because a member was wrongly assumed to be unchanged. */
+    private static final int UNEXPLAINED_BYTES_MAX = 1 << 16;
+
+    final ScratchFile tokens;
+    private final ScratchFile records;
+    private final byte[] record = new byte[RECORD_BYTES];
+    private long compressedBytes;
+
+    TargetBlocks(Scratch scratch) {
+        tokens = new ScratchFile(scratch);
+        records = new ScratchFile(scratch);
+    }
+
+    /**
+     * Tokenises the changed members. Only decoding shows where a member ends, so the first pass assumes that runs of equal
+     * bytes hold whole members. The remainder of a member that changed further on disproves this.
+     */
+    void scan(PageCache target, UnchangedMembers unchanged) throws IOException {
+        if (!scanOnce(target, unchanged, true)) {
+            tokens.truncate(0);
+            records.truncate(0);
+            compressedBytes = 0;
+            unchanged.clearRetained();
+            scanOnce(target, unchanged, false);
+        }
+    }
+
+    long count() {
+        return records.sizeBytes() / RECORD_BYTES;
+    }
+
+    long compressedBytes() {
+        return compressedBytes;
+    }
+
+    Tokeniser.Block get(long index) throws IOException {
+        records.read(index * RECORD_BYTES, record, 0, RECORD_BYTES);
+        ByteBuffer fields = ByteBuffer.wrap(record);
+        return new Tokeniser.Block(fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
+    }
+
+    private boolean scanOnce(PageCache target, UnchangedMembers unchanged, boolean skipRuns) throws IOException {
+        GzipScanner scanner = new GzipScanner(target, tokens);
+        UnchangedMembers.Run run = new UnchangedMembers.Run(0, 0, 0);
+        long unexplainedBytesLeft = Math.min(UNEXPLAINED_BYTES_MAX, target.sizeBytes() / 64);
+        long explainedEnd = 0;
+        boolean skipped = false;
+        for (long from = 0; ; ) {
+            long at = scanner.find(from);
+            if (skipped) {
+                unexplainedBytesLeft -= Math.max(0, (at < 0 ? target.sizeBytes() : at) - explainedEnd);
+            }
+            if (at < 0 || unexplainedBytesLeft < 0) {
+                return unexplainedBytesLeft >= 0;
+            }
+            if (run.targetEnd() - at <= RUN_TAIL_BYTES) {
+                run = unchanged.runAt(at);
+            }
+            if (skipRuns && run.targetEnd() - at > RUN_TAIL_BYTES) {
+                skipped = true;
+                from = run.targetEnd() - RUN_TAIL_BYTES;
+            } else {
+                from = addMember(scanner, at, run.targetEnd());
+            }
+            if (from <= run.targetEnd()) {
+                unchanged.retain(run, from);
+            }
+            explainedEnd = Math.max(explainedEnd, Math.max(from, run.targetEnd()));
+        }
+    }
+
+    /** Adds a member unless it is tiny or unchanged, and returns where the search continues. */
+    private long addMember(GzipScanner scanner, long at, long unchangedEnd) throws IOException {
+        long recordsStart = records.sizeBytes();
+        scanner.open(at);
+        for (Tokeniser.Block block = scanner.nextBlock(); block != null; block = scanner.nextBlock()) {
+            ByteBuffer.wrap(record)
+                    .putLong(block.startBit())
+                    .putLong(block.endBit())
+                    .putInt(block.headerBits())
+                    .putLong(block.tokenStart())
+                    .putLong(block.tokenEnd());
+            records.write(records.sizeBytes(), record, RECORD_BYTES);
+        }
+        boolean tiny = scanner.end() - at < GzipScanner.MEMBER_BYTES_MIN;
+        if (tiny || scanner.end() <= unchangedEnd) {
+            scanner.discard();
+            records.truncate(recordsStart);
+        } else {
+            scanner.keep();
+            compressedBytes += scanner.end() - at;
+        }
+        return tiny ? at + 1 : scanner.end();
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            tokens.close();
+        } finally {
+            records.close();
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package dev.banyan.overlay.bulk.patch;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Recognises gzip members that base and target have in common by comparing their compressed bytes. */
+final class UnchangedMembers {
+    /** Equal bytes, which may end inside a member or cover several. */
+    record Run(long baseStart, long targetStart, long targetEnd) {}
+
+    private static final int MEMBERS_MAX = 1 << 14;
+    private static final int SAME_START_MAX = 16;
+
+    private final Map<Integer, List<Long>> startsByHash = new HashMap<>();
+
+    /** The start and end of ranges of the base that the target contains. */
+    private final TreeMap<Long, Long> retained = new TreeMap<>();
+
+    private final byte[] buffer = new byte[1 << 12];
+    private final PageCache base;
+    private final PageCache target;
+    private long comparedBytesLeft;
+
+    UnchangedMembers(PageCache base, PageCache target) {
+        this.base = base;
+        this.target = target;
+        comparedBytesLeft = 2L * SAME_START_MAX * target.sizeBytes();
+    }
+
+    /** Notes where the base's members start, and returns whether it has any. */
+    boolean scanBase(GzipScanner scanner) throws IOException {
+        int count = 0;
+        for (long at = scanner.find(0); at >= 0 && count < MEMBERS_MAX; at = scanner.find(at + 1)) {
+            List<Long> starts = startsByHash.computeIfAbsent(hash(base, at), hash -> new ArrayList<>(1));
+            if (starts.size() < SAME_START_MAX) {
+                starts.add(at);
+                count++;
+            }
+        }
+        return count > 0;
+    }
+
+    /** Returns the longest run that starts with the target's member at {@code position}; it may be empty. */
+    Run runAt(long position) throws IOException {
+        Run best = new Run(0, position, position);
+        for (long start : startsByHash.getOrDefault(hash(target, position), List.of())) {
+            long end = position + commonLength(start, position);
+            if (end > best.targetEnd()) {
+                best = new Run(start, position, end);
+            }
+        }
+        return best;
+    }
+
+    /** Notes that the members of a run that start before {@code targetEnd} are copied. */
+    void retain(Run run, long targetEnd) {
+        retained.merge(run.baseStart(), run.baseStart() + targetEnd - run.targetStart(), Math::max);
+    }
+
+    boolean isRetained(long basePosition) {
+        Map.Entry<Long, Long> range = retained.floorEntry(basePosition);
+        return range != null && basePosition < range.getValue();
+    }
+
+    void clearRetained() {
+        retained.clear();
+    }
+
+    private long commonLength(long baseStart, long targetStart) throws IOException {
+        long limit = Math.min(base.sizeBytes() - baseStart, target.sizeBytes() - targetStart);
+        long length = 0;
+        while (length < limit && comparedBytesLeft > 0) {
+            int count = (int) Math.min(buffer.length, limit - length);
+            target.read(targetStart + length, buffer, 0, count);
+            int equal = base.commonLength(baseStart + length, buffer, 0, count);
+            comparedBytesLeft -= count;
+            length += equal;
+            if (equal < count) {
+                break;
+            }
+        }
+        return length;
+    }
+
+    private static int hash(PatchInput input, long position) throws IOException {
+        byte[] start = new byte[GzipScanner.MEMBER_BYTES_MIN];
+        input.read(position, start, 0, start.length);
+        return Arrays.hashCode(start);
+    }
+}
