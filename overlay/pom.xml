@@ -104,6 +104,11 @@
       <groupId>org.xerial</groupId>
       <artifactId>sqlite-jdbc</artifactId>
     </dependency>
+    <!-- Compresses transfers. Loaded on first use; a node works without it. -->
+    <dependency>
+      <groupId>com.github.luben</groupId>
+      <artifactId>zstd-jni</artifactId>
+    </dependency>
     <!-- Downloads from origin servers. -->
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>

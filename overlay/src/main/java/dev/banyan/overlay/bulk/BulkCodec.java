@@ -31,9 +31,13 @@ final class BulkCodec {
     static final int PAGE = FrameTypes.BULK_CONTROL_FIRST + 6;
     static final int END = FrameTypes.BULK_CONTROL_FIRST + 7;
     static final int PAGES_WANTED = FrameTypes.BULK_CONTROL_FIRST + 8;
+    static final int COMPRESSION_QUERY = FrameTypes.BULK_CONTROL_FIRST + 9;
+    static final int COMPRESSION_REPLY = FrameTypes.BULK_CONTROL_FIRST + 10;
     static final int CHUNK = FrameTypes.BULK_CHUNK_FIRST;
     /** Among the long frames because that of the most chunks, each with a page of its own, has 256 KiB. */
     static final int HAVE_MAP = FrameTypes.BULK_CHUNK_FIRST + 1;
+    /** See {@link ChunkCompression}. */
+    static final int COMPRESSED_CHUNK = FrameTypes.BULK_CHUNK_FIRST + 2;
 
     /** Bytes in front of the content of a page or chunk. */
     static final int INDEX_BYTES = 4;
@@ -55,7 +59,7 @@ final class BulkCodec {
 
     /** Whether this version knows frames of that type. */
     static boolean knows(int type) {
-        return (type >= HAVE && type <= PAGES_WANTED) || type == CHUNK || type == HAVE_MAP;
+        return (type >= HAVE && type <= COMPRESSION_REPLY) || (type >= CHUNK && type <= COMPRESSED_CHUNK);
     }
 
     /**
@@ -84,17 +88,18 @@ final class BulkCodec {
     /**
      * The payload of a control frame in a new buffer, which the caller releases.
      *
-     * @param version what both ends of the link speak
+     * @param compression this node's support, which a have-map states
      */
-    static ByteBuf encode(BulkFrame frame, int version, ByteBufAllocator allocator) {
-        return frame.accept(new Encoder(allocator));
+    static ByteBuf encode(BulkFrame frame, CompressionSupport compression, ByteBufAllocator allocator) {
+        return frame.accept(new Encoder(allocator, compression));
     }
 
     private DecodedFrame read(int type, ByteBuf in) throws Refused {
         return switch (type) {
             case HAVE_MAP ->
                 new DecodedFrame.Control(new BulkFrame.HaveMap(
-                        bitmap(in, "chunks", header.chunkCount()), bitmap(in, "pages", header.pageCount())));
+                        bitmap(in, "chunks", header.chunkCount()), bitmap(in, "pages", header.pageCount())),
+                        in.isReadable() ? CompressionSupport.of(in.readUnsignedByte()) : CompressionSupport.NO);
             case HAVE -> have(in);
             case UPSTREAM -> upstream(in);
             case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(sum(in, "stopped")));
@@ -105,7 +110,11 @@ final class BulkCodec {
             case PAGES_WANTED ->
                 new DecodedFrame.Control(new BulkFrame.PagesWanted(1 + index(in, "page request", header.pageCount())));
             case PAGE -> page(in);
-            case CHUNK -> chunk(in);
+            case CHUNK -> chunk(in, false);
+            case COMPRESSED_CHUNK -> chunk(in, true);
+            case COMPRESSION_QUERY -> new DecodedFrame.CompressionQuery();
+            case COMPRESSION_REPLY ->
+                new DecodedFrame.CompressionReply(in.readBoolean() ? CompressionSupport.YES : CompressionSupport.NO);
             default -> throw new Refused("frame type " + type + " is unknown on a bulk link");
         };
     }
@@ -185,13 +194,18 @@ final class BulkCodec {
         return (int) check.getValue();
     }
 
-    private DecodedFrame chunk(ByteBuf in) throws Refused {
+    private DecodedFrame chunk(ByteBuf in, boolean compressed) throws Refused {
         int index = index(in, "chunk", header.chunkCount());
         int most = header.chunkLength(index);
-        if (!header.allowsChunkLength(index, in.readableBytes())) {
-            throw new Refused("chunk " + index + " has " + in.readableBytes() + " instead of " + most + " bytes");
+        int wireBytes = in.readableBytes();
+        int bytes = compressed ? in.readInt() : wireBytes;
+        if (!header.allowsChunkLength(index, bytes)) {
+            throw new Refused("chunk " + index + " has " + bytes + " instead of " + most + " bytes");
         }
-        return new DecodedFrame.Chunk(index, in.readableBytes());
+        if (compressed && (wireBytes >= bytes || !in.isReadable())) {
+            throw new Refused("chunk " + index + " of " + bytes + " bytes is compressed to " + in.readableBytes());
+        }
+        return new DecodedFrame.Chunk(index, bytes, compressed);
     }
 
     private static int index(ByteBuf in, String what, int count) throws Refused {
@@ -283,17 +297,18 @@ final class BulkCodec {
         }
     };
 
-    private record Encoder(ByteBufAllocator allocator) implements BulkFrame.Visitor<ByteBuf> {
+    private record Encoder(ByteBufAllocator allocator, CompressionSupport compression) implements BulkFrame.Visitor<ByteBuf> {
         @Override
         public ByteBuf haveMap(BulkFrame.HaveMap frame) {
             byte[] chunks = frame.chunks().toBytes();
             byte[] pages = frame.pages().toBytes();
             return allocator
-                    .buffer(2 * Integer.BYTES + chunks.length + pages.length)
+                    .buffer(2 * Integer.BYTES + chunks.length + pages.length + 1)
                     .writeInt(frame.chunks().size())
                     .writeBytes(chunks)
                     .writeInt(frame.pages().size())
-                    .writeBytes(pages);
+                    .writeBytes(pages)
+                    .writeByte(compression.code());
         }
 
         @Override

@@ -1,7 +1,6 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
-import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.UnpooledByteBufAllocator;
 
@@ -13,7 +12,7 @@ public final class BulkFrameSizes {
 
     /** Bytes of a control frame. */
     public static int control(BulkFrame frame) {
-        ByteBuf payload = BulkCodec.encode(frame, WireVersions.OWN.newest(), HEAP);
+        ByteBuf payload = BulkCodec.encode(frame, CompressionSupport.UNKNOWN, HEAP);
         int bytes = payload.readableBytes();
         payload.release();
         return bytes;

@@ -33,6 +33,8 @@ final class BulkLinkPort implements LinkListener {
     private final LinkRole role;
     private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
     private final Optional<Pacer> crossSiteLimit;
+    private final CompressionHandshake compression;
+    private final List<Pacer> pacers;
     private long inboxBytes;
     private int number = -1;
     private @Nullable Link link;
@@ -43,6 +45,8 @@ final class BulkLinkPort implements LinkListener {
         this.runner = runner;
         this.peer = peer;
         this.role = role;
+        this.compression = runner.newHandshake();
+        this.pacers = Stream.concat(runner.pacers().stream(), crossSiteLimit.stream()).toList();
     }
 
     /** That of the transfer: what comes in and what goes out wake no second thread. */
@@ -53,7 +57,7 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public List<Pacer> pacers() {
-        return Stream.concat(runner.pacers().stream(), crossSiteLimit.stream()).toList();
+        return pacers;
     }
 
     @Override
@@ -74,6 +78,7 @@ final class BulkLinkPort implements LinkListener {
             @Override
             public void control(DecodedFrame.Control control) {
                 payload.release();
+                compression.stated(control.compression());
                 handOver(from, CONTROL_COST_BYTES, EMPTY, () -> runner.received(BulkLinkPort.this, control.frame()));
             }
 
@@ -83,7 +88,24 @@ final class BulkLinkPort implements LinkListener {
             }
 
             @Override
+            public void compressionQuery() {
+                payload.release();
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> compression.answer(from));
+            }
+
+            @Override
+            public void compressionReply(DecodedFrame.CompressionReply reply) {
+                payload.release();
+                compression.stated(reply.support());
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> runner.drained(BulkLinkPort.this));
+            }
+
+            @Override
             public void chunk(DecodedFrame.Chunk chunk) {
+                if (chunk.compressed() && compression.own() != CompressionSupport.YES) {
+                    malformed(new DecodedFrame.Malformed("chunk " + chunk.index() + " is compressed without agreement"));
+                    return;
+                }
                 handOver(from, chunk.bytes(), payload, () -> runner.receivedChunk(BulkLinkPort.this, chunk, payload));
             }
 
@@ -141,6 +163,20 @@ final class BulkLinkPort implements LinkListener {
     /** Whether the peer is in another site. */
     boolean isRemote() {
         return crossSiteLimit.isPresent();
+    }
+
+    CompressionHandshake compression() {
+        return compression;
+    }
+
+    /** The lowest limit of {@link #pacers}; {@link Long#MAX_VALUE} for none. */
+    long limitBitsPerSecond() {
+        long lowest = Long.MAX_VALUE;
+        for (Pacer pacer : pacers) {
+            long rate = pacer.rate();
+            lowest = rate > 0 ? Math.min(lowest, rate) : lowest;
+        }
+        return lowest;
     }
 
     LinkRole role() {

@@ -17,6 +17,7 @@ import java.time.Duration;
  * @param writeTogetherBytes so many bytes of them are written together; 0 to 64 MiB
  * @param writeWithin none waits longer to be written; 0 or more
  * @param receiveOwners whether senders may say whom the files of directories belong to
+ * @param patch when patches and compression are used
  */
 public record BulkSettings(
         long hotBytes,
@@ -28,7 +29,8 @@ public record BulkSettings(
         int checkAtOnceBytes,
         long writeTogetherBytes,
         Duration writeWithin,
-        boolean receiveOwners) {
+        boolean receiveOwners,
+        PatchMode patch) {
     /** Reads the section {@code banyan.bulk}. */
     public static BulkSettings from(Section section) {
         return new BulkSettings(
@@ -42,6 +44,7 @@ public record BulkSettings(
                 (int) section.bytesBetween(0, 4 << 20, "check-at-once", 64 << 10),
                 section.bytesBetween(0, 64 << 20, "write-together", 1 << 20),
                 section.duration("write-within", Duration.ofMillis(100)),
-                section.flag("receive-owners"));
+                section.flag("receive-owners"),
+                PatchMode.from(section));
     }
 }

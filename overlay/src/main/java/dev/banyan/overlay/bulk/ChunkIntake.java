@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import io.netty.buffer.ByteBufAllocator;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
@@ -25,8 +26,11 @@ final class ChunkIntake {
     private final LongSupplier nanoClock;
     private final Consumer<TransferCore.Call> calls;
     private final boolean checksAtOnce;
-    private final Map<Long, ByteBuf> received = new HashMap<>();
+    private final ByteBufAllocator allocator;
+    private final Map<Long, Payload> received = new HashMap<>();
     private long lastHandle;
+
+    private record Payload(ByteBuf frame, boolean compressed) {}
 
     /** @param moreToCome whether the file lacks more than what was received */
     ChunkIntake(
@@ -37,9 +41,8 @@ final class ChunkIntake {
             ChunkMemory memory,
             Pages pages,
             TransferMeter meter,
-            LongSupplier nanoClock,
-            Consumer<TransferCore.Call> calls,
-            int checkAtOnceBytes) {
+            TransferRunner.Wiring wiring,
+            Consumer<TransferCore.Call> calls) {
         this.header = header;
         this.disk = disk;
         this.writes = writes;
@@ -47,26 +50,27 @@ final class ChunkIntake {
         this.memory = memory;
         this.pages = pages;
         this.meter = meter;
-        this.nanoClock = nanoClock;
+        this.nanoClock = wiring.nanoClock();
+        this.allocator = wiring.allocator();
         this.calls = calls;
-        this.checksAtOnce = header.chunkBytes() <= checkAtOnceBytes;
+        this.checksAtOnce = header.chunkBytes() <= wiring.settings().checkAtOnceBytes();
     }
 
     /** Takes over the reference to a received payload; the answer is the handle by which the core speaks of it. */
-    long hold(ByteBuf payload) {
+    long hold(ByteBuf payload, boolean compressed) {
         lastHandle++;
-        received.put(lastHandle, payload);
+        received.put(lastHandle, new Payload(payload, compressed));
         return lastHandle;
     }
 
     /** Releases a received payload unused. */
     void drop(long handle) {
-        take(handle).release();
+        take(handle).frame().release();
     }
 
     /** Keeps a received page. */
     void keepPage(int page, long handle) {
-        ByteBuf frame = take(handle);
+        ByteBuf frame = take(handle).frame();
         try {
             pages.keep(page, frame);
         } finally {
@@ -75,46 +79,60 @@ final class ChunkIntake {
     }
 
     /**
-     * Compares the digest of a received chunk with that in its page.
+     * Compares the digest of a received chunk with that in its page. A chunk that cannot be decompressed counts as corrupt.
      *
      * @param store whether to write a right one to the file
      */
     void verify(int index, long handle, boolean store) {
-        ByteBuf frame = take(handle);
+        Payload payload = take(handle);
+        ByteBuf wire = payload.frame();
+        ByteBuf frame = payload.compressed() ? ChunkCompression.allocatePlain(wire, allocator) : wire.retain();
         memory.hold(index, frame);
-        Pages.ChunkCheck check = pages.checkOf(index);
-        if (checksAtOnce) {
+        Pages.ChunkCheck digest = pages.checkOf(index);
+        Pages.ChunkCheck check =
+                payload.compressed() ? plain -> ChunkCompression.decompress(wire, plain) && digest.matches(plain) : digest;
+        if (!checksAtOnce) {
+            verifyOnPool(index, payload, frame.retain(), check, store);
+            return;
+        }
+        try {
             boolean right = check.matches(frame);
             if (right && store) {
                 writes.add(index, frame.retain(), !moreToCome.getAsBoolean());
             }
-            checked(index, frame, right);
-        } else {
-            verifyOnPool(index, frame.retain(), check, store);
+            checked(index, payload, frame, right);
+        } finally {
+            wire.release();
         }
     }
 
-    private void verifyOnPool(int index, ByteBuf shared, Pages.ChunkCheck check, boolean store) {
+    private void verifyOnPool(int index, Payload payload, ByteBuf shared, Pages.ChunkCheck check, boolean store) {
         disk.run(new DiskQueue.Task<>(
                 () -> check.matches(shared),
                 right -> {
                     try {
-                        checked(index, shared, right);
+                        checked(index, payload, shared, right);
                     } finally {
                         shared.release();
+                        payload.frame().release();
                     }
                 },
                 e -> {
                     shared.release();
+                    payload.frame().release();
                     // No fault of the peer or the disk; whoever waits for this member is to hear of it.
                     throw new IllegalStateException("chunk " + index + " could not be verified", e);
                 },
                 right -> right && store ? writes.task(index, shared.retain()) : null));
     }
 
-    private void checked(int index, ByteBuf frame, boolean right) {
+    private void checked(int index, Payload payload, ByteBuf frame, boolean right) {
         if (right) {
             memory.heat(index, frame);
+            if (payload.compressed()) {
+                memory.heatCompressed(index, payload.frame());
+                meter.savings().compressed(frame.readableBytes() - payload.frame().readableBytes());
+            }
             meter.verified(nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
             calls.accept((core, now) -> core.chunkVerified(now, index));
         } else {
@@ -135,12 +153,12 @@ final class ChunkIntake {
 
     /** Releases what waits to be checked. */
     void close() {
-        received.values().forEach(ByteBuf::release);
+        received.values().forEach(payload -> payload.frame().release());
         received.clear();
     }
 
-    private ByteBuf take(long handle) {
-        ByteBuf payload = received.remove(handle);
+    private Payload take(long handle) {
+        Payload payload = received.remove(handle);
         if (payload == null) {
             throw new IllegalStateException("payload " + handle + " of " + header.id() + " is not in memory");
         }

@@ -48,6 +48,17 @@ final class ChunkMemory {
         return frame != null ? frame : hot.get(index);
     }
 
+    /** Adds the compressed form to a hot chunk, if there is room. */
+    void heatCompressed(int index, ByteBuf frame) {
+        hot.putCompressed(index, frame);
+    }
+
+    /** The compressed form of a verified chunk, without a new reference; {@code null} if it is not held. */
+    @Nullable
+    ByteBuf findCompressed(int index) {
+        return hot.getCompressed(index);
+    }
+
     /** Gives up what nobody waits for, and follows the share of the node's budget. */
     void trim() {
         hot.trim();

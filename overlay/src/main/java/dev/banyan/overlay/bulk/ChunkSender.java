@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import java.util.Optional;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.link.Link;
 import io.netty.buffer.ByteBuf;
@@ -11,24 +12,30 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the chunks that the core hands out: from memory, else from the file, read once for all links that wait for the
+ * Sends the chunks that the core hands out: from memory, else from the file, read and compressed once for all links that wait for the
  * same chunk. A link gets its next chunk only while it is writable; the core counts a chunk as sent when the link has
  * taken it. Used on the transfer's event loop only.
  */
 final class ChunkSender {
+    private final TransferRunner.Wiring wiring;
+    private final CompressionPolicy policy;
     private final TransferFile file;
     private final DiskQueue disk;
     private final ChunkMemory memory;
     private final TransferMeter meter;
     private final Consumer<TransferCore.Call> calls;
     private final Map<Integer, List<Outgoing>> reading = new HashMap<>();
+    private final Map<Integer, List<Outgoing>> compressing = new HashMap<>();
 
     ChunkSender(
+            TransferRunner.Wiring wiring,
             TransferFile file,
             DiskQueue disk,
             ChunkMemory memory,
             TransferMeter meter,
             Consumer<TransferCore.Call> calls) {
+        this.wiring = wiring;
+        this.policy = new CompressionPolicy(wiring.settings().patch());
         this.file = file;
         this.disk = disk;
         this.memory = memory;
@@ -41,6 +48,9 @@ final class ChunkSender {
         private final BulkLinkPort port;
         private final int index;
         private @Nullable ByteBuf frame;
+        private @Nullable ByteBuf compressed;
+        private boolean compressionDecided;
+        private boolean awaitsCompression;
         private boolean dropped;
 
         private Outgoing(BulkLinkPort port, int index) {
@@ -53,6 +63,10 @@ final class ChunkSender {
             if (frame != null) {
                 frame.release();
                 frame = null;
+            }
+            if (compressed != null) {
+                compressed.release();
+                compressed = null;
             }
         }
     }
@@ -73,23 +87,91 @@ final class ChunkSender {
     /** Sends on what waits for the link. */
     void pump(BulkLinkPort port) {
         Link link = port.link();
+        if (link == null) {
+            return;
+        }
+        if (port.compression().isPossible()) {
+            port.outbox().forEach(this::considerCompression);
+        }
         Outgoing next = port.outbox().peek();
-        while (link != null && next != null && next.frame != null && link.writable()) {
-            port.outbox().remove();
-            ByteBuf frame = next.frame;
-            link.send(BulkCodec.CHUNK, frame);
-            meter.sent(port, frame.readableBytes() - BulkCodec.INDEX_BYTES);
-            next.drop();
-            int index = next.index;
-            calls.accept((core, now) -> core.sendDone(now, port.number(), index));
+        while (next != null && next.frame != null && !next.awaitsCompression && link.writable()) {
+            if (next.compressed != null && port.compression().peer() == CompressionSupport.UNKNOWN) {
+                port.compression().ask(link);
+                break;
+            }
+            transmit(link, next, next.frame);
             next = port.outbox().peek();
         }
+        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), next != null && !link.writable());
+    }
+
+    private void transmit(Link link, Outgoing first, ByteBuf plain) {
+        BulkLinkPort port = first.port;
+        port.outbox().remove();
+        ByteBuf compressed = port.compression().isPossible() ? first.compressed : null;
+        ByteBuf frame = compressed == null ? plain : compressed;
+        int wireBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
+        link.send(compressed == null ? BulkCodec.CHUNK : BulkCodec.COMPRESSED_CHUNK, frame);
+        meter.sent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
+        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
+        policy.sent(wireBytes);
+        first.drop();
+        calls.accept((core, now) -> compressed == null
+                ? core.sendDone(now, port.number(), first.index)
+                : core.compressedSendDone(now, port.number(), first.index, wireBytes, policy.areLinksSlow()));
+    }
+
+    /** A plain chunk is considered again while it waits, because its link may turn out to be slow. */
+    private void considerCompression(Outgoing outgoing) {
+        ByteBuf plain = outgoing.frame;
+        if (plain == null || outgoing.compressionDecided) {
+            return;
+        }
+        ByteBuf held = memory.findCompressed(outgoing.index);
+        if (held != null) {
+            outgoing.compressionDecided = true;
+            outgoing.compressed = held.retain();
+        } else if (policy.paysOn(outgoing.port.isRemote(), outgoing.port.limitBitsPerSecond())) {
+            outgoing.compressionDecided = true;
+            compress(outgoing, plain);
+        }
+    }
+
+    private void compress(Outgoing outgoing, ByteBuf plain) {
+        int index = outgoing.index;
+        List<Outgoing> waiting = compressing.get(index);
+        if (waiting != null) {
+            outgoing.awaitsCompression = true;
+            waiting.add(outgoing);
+        } else if (policy.attemptsNext()) {
+            outgoing.awaitsCompression = true;
+            compressing.put(index, new ArrayList<>(List.of(outgoing)));
+            ByteBuf shared = plain.retainedSlice();
+            disk.run(
+                    () -> ChunkCompression.compress(shared, wiring.allocator()),
+                    result -> compressDone(index, shared, result),
+                    failure -> compressDone(index, shared, Optional.empty()));
+        }
+    }
+
+    private void compressDone(int index, ByteBuf plain, Optional<ByteBuf> result) {
+        plain.release();
+        policy.attempted(result.isPresent());
+        List<Outgoing> waiting = takeWaiting(compressing, index);
+        result.ifPresent(frame -> {
+            memory.heatCompressed(index, frame);
+            waiting.forEach(outgoing -> outgoing.compressed = frame.retain());
+            frame.release();
+        });
+        waiting.forEach(outgoing -> outgoing.awaitsCompression = false);
+        waiting.forEach(outgoing -> pump(outgoing.port));
     }
 
     /** Drops what waits for a link that is gone. */
     void dropAll(BulkLinkPort port) {
         port.outbox().forEach(Outgoing::drop);
         port.outbox().clear();
+        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
     }
 
     private void read(Outgoing outgoing) {
@@ -106,7 +188,7 @@ final class ChunkSender {
     private void readDone(int index, ByteBuf frame) {
         try {
             memory.heat(index, frame);
-            List<Outgoing> waiting = takeWaiting(index);
+            List<Outgoing> waiting = takeWaiting(reading, index);
             waiting.forEach(outgoing -> outgoing.frame = frame.retain());
             waiting.forEach(outgoing -> pump(outgoing.port));
         } finally {
@@ -115,7 +197,7 @@ final class ChunkSender {
     }
 
     private void readFailed(int index, @Nullable String reason) {
-        for (Outgoing outgoing : takeWaiting(index)) {
+        for (Outgoing outgoing : takeWaiting(reading, index)) {
             outgoing.port.outbox().remove(outgoing);
             int link = outgoing.port.number();
             calls.accept((core, now) -> core.sendFailed(now, link, index, String.valueOf(reason)));
@@ -123,8 +205,8 @@ final class ChunkSender {
         }
     }
 
-    private List<Outgoing> takeWaiting(int index) {
-        List<Outgoing> waiting = reading.remove(index);
+    private static List<Outgoing> takeWaiting(Map<Integer, List<Outgoing>> tasks, int index) {
+        List<Outgoing> waiting = tasks.remove(index);
         if (waiting == null) {
             throw new IllegalStateException("no link is waiting for chunk " + index);
         }

@@ -7,8 +7,12 @@ sealed interface DecodedFrame {
     /** Dispatches on the kind. */
     void accept(Visitor visitor);
 
-    /** A control frame; nothing of the payload is needed any more. */
-    record Control(BulkFrame frame) implements DecodedFrame {
+    /** A control frame; nothing of the payload is needed any more. Only a have-map states the peer's {@code compression}. */
+    record Control(BulkFrame frame, CompressionSupport compression) implements DecodedFrame {
+        Control(BulkFrame frame) {
+            this(frame, CompressionSupport.UNKNOWN);
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.control(this);
@@ -23,11 +27,27 @@ sealed interface DecodedFrame {
         }
     }
 
-    /** A chunk of the right length, behind {@link BulkCodec#INDEX_BYTES} of the payload. */
-    record Chunk(int index, int bytes) implements DecodedFrame {
+    /** A chunk of the right length, behind {@link BulkCodec#INDEX_BYTES} of the payload. {@code bytes} is its plain length. */
+    record Chunk(int index, int bytes, boolean compressed) implements DecodedFrame {
         @Override
         public void accept(Visitor visitor) {
             visitor.chunk(this);
+        }
+    }
+
+    /** The peer asks whether this node accepts compressed chunks. */
+    record CompressionQuery() implements DecodedFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.compressionQuery();
+        }
+    }
+
+    /** The response to a {@link CompressionQuery}. */
+    record CompressionReply(CompressionSupport support) implements DecodedFrame {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.compressionReply(this);
         }
     }
 
@@ -46,6 +66,10 @@ sealed interface DecodedFrame {
         void page(Page incoming);
 
         void chunk(Chunk incoming);
+
+        void compressionQuery();
+
+        void compressionReply(CompressionReply incoming);
 
         void malformed(Malformed incoming);
     }

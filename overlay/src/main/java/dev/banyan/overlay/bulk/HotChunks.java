@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk;
 
+import java.util.HashMap;
 import io.netty.buffer.ByteBuf;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.IntPredicate;
@@ -17,6 +17,9 @@ final class HotChunks {
     private final HotBudget budget;
     private final IntPredicate owed;
     private final Map<Integer, ByteBuf> frames = new LinkedHashMap<>();
+    /** The compressed forms of some of {@link #frames}. */
+    private final Map<Integer, ByteBuf> compressed = new HashMap<>();
+
     private long heldBytes;
     private boolean closed;
 
@@ -49,6 +52,25 @@ final class HotChunks {
     @Nullable
     ByteBuf get(int index) {
         return frames.get(index);
+    }
+
+    /** Keeps the compressed form of a held chunk for as long as the chunk, with a reference of its own, if the budget allows. */
+    void putCompressed(int index, ByteBuf frame) {
+        if (!frames.containsKey(index) || compressed.containsKey(index)) {
+            return;
+        }
+        int bytes = frame.readableBytes();
+        evictTo(Math.max(0, budget.shareBytes() - bytes));
+        if (frames.containsKey(index) && budget.reserve(bytes)) {
+            compressed.put(index, frame.retain());
+            heldBytes += bytes;
+        }
+    }
+
+    /** As {@link #get}, for the compressed form. */
+    @Nullable
+    ByteBuf getCompressed(int index) {
+        return compressed.get(index);
     }
 
     /** Gives up what nobody waits for and what is above the share of this transfer. */
@@ -84,9 +106,15 @@ final class HotChunks {
     }
 
     private void evictOldest() {
-        Iterator<ByteBuf> oldest = frames.values().iterator();
-        ByteBuf frame = oldest.next();
-        oldest.remove();
+        int oldest = frames.keySet().iterator().next();
+        release(frames.remove(oldest));
+        release(compressed.remove(oldest));
+    }
+
+    private void release(@Nullable ByteBuf frame) {
+        if (frame == null) {
+            return;
+        }
         int bytes = frame.readableBytes();
         heldBytes -= bytes;
         budget.giveBack(bytes);

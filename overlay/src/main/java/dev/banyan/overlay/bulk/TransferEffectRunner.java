@@ -48,12 +48,13 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void sendFrame(TransferEffect.SendFrame effect) {
+        BulkLinkPort port = ports.get(effect.link());
         Link link = linkOf(effect.link());
-        if (link != null) {
+        if (port != null && link != null) {
             send(
                     link,
                     BulkCodec.typeOf(effect.frame()),
-                    BulkCodec.encode(effect.frame(), link.version(), wiring.allocator()));
+                    BulkCodec.encode(effect.frame(), port.compression().own(), wiring.allocator()));
         }
     }
 

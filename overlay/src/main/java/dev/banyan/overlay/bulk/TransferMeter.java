@@ -15,6 +15,7 @@ final class TransferMeter {
     private final Map<NodeId, Inflow> inflows = new TreeMap<>();
     private final Rate verifiedRate = new Rate();
     private final Rate sentRate = new Rate();
+    private final TransferSavings savings;
     private long verifiedBytes;
     private int verifiedChunks;
     private long resumedBytes;
@@ -26,8 +27,17 @@ final class TransferMeter {
     private long crossSiteReceivedBytes;
     private int malformedFrames;
 
+    TransferMeter(TransferSavings savings) {
+        this.savings = savings;
+    }
+
+    TransferSavings savings() {
+        return savings;
+    }
+
     /** What was there from before, and right. */
     void resumed(long bytes, int chunks) {
+        savings.found(bytes);
         resumedBytes += bytes;
         resumedChunks += chunks;
         came(bytes, chunks);
@@ -48,17 +58,17 @@ final class TransferMeter {
         verifiedBytes += bytes;
     }
 
-    void sent(BulkLinkPort port, int bytes) {
+    void sent(BulkLinkPort port, int bytes, int wireBytes) {
         sentBytes += bytes;
         sentBytesPerPeer.merge(port.peer(), (long) bytes, Long::sum);
-        crossSiteSentBytes += port.isRemote() ? bytes : 0;
+        crossSiteSentBytes += port.isRemote() ? wireBytes : 0;
     }
 
-    void received(BulkLinkPort port, int bytes) {
+    void received(BulkLinkPort port, int wireBytes) {
         Inflow inflow = inflows.computeIfAbsent(port.peer(), peer -> new Inflow());
-        inflow.bytes += bytes;
+        inflow.bytes += wireBytes;
         inflow.crossSite |= port.isRemote();
-        crossSiteReceivedBytes += port.isRemote() ? bytes : 0;
+        crossSiteReceivedBytes += port.isRemote() ? wireBytes : 0;
     }
 
     void malformed() {
@@ -94,7 +104,8 @@ final class TransferMeter {
                 Duration.ofNanos(longestGapNanos),
                 receivedPerPeer,
                 crossSiteSentBytes,
-                crossSiteReceivedBytes);
+                crossSiteReceivedBytes,
+                savings.snapshot());
     }
 
     /** The bytes from one peer. Mutable, so that counting a chunk allocates nothing. */

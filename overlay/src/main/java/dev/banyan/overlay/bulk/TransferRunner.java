@@ -89,7 +89,8 @@ public final class TransferRunner {
     private final Pages pages;
     private final VerifiedFile verified;
     private final ChunkMemory memory;
-    private final TransferMeter meter = new TransferMeter();
+    private final TransferSavings savings = new TransferSavings();
+    private final TransferMeter meter = new TransferMeter(savings);
     private final ChunkWrites writes;
     private final ChunkIntake intake;
     private final ChunkSender sender;
@@ -150,10 +151,9 @@ public final class TransferRunner {
                 memory,
                 pages,
                 meter,
-                wiring.nanoClock(),
-                this::handle,
-                wiring.settings().checkAtOnceBytes());
-        sender = new ChunkSender(file, disk, memory, meter, this::handle);
+                wiring,
+                this::handle);
+        sender = new ChunkSender(wiring, file, disk, memory, meter, this::handle);
         wake = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handle(TransferCore::tick));
         snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
         recovery = new Recovery(core.header(), file, disk, pages, meter, core::lacks, this::handle);
@@ -441,6 +441,11 @@ public final class TransferRunner {
         return codec;
     }
 
+    /** For a new link; any thread. */
+    CompressionHandshake newHandshake() {
+        return new CompressionHandshake(wiring.settings().patch(), disk);
+    }
+
     /** Where everything of this transfer happens. */
     EventLoop loop() {
         return wiring.loop();
@@ -517,7 +522,7 @@ public final class TransferRunner {
             payload.release();
             return;
         }
-        long handle = intake.hold(payload);
+        long handle = intake.hold(payload, false);
         handle((core, now) -> core.pageReceived(now, port.number(), page.page(), page.bytes(), handle));
     }
 
@@ -526,9 +531,10 @@ public final class TransferRunner {
             payload.release();
             return;
         }
-        meter.received(port, chunk.bytes());
-        long handle = intake.hold(payload);
-        handle((core, now) -> core.chunkReceived(now, port.number(), chunk.index(), chunk.bytes(), handle));
+        int wireBytes = payload.readableBytes() - BulkCodec.INDEX_BYTES;
+        meter.received(port, wireBytes);
+        long handle = intake.hold(payload, chunk.compressed());
+        handle((core, now) -> core.chunkReceived(now, port.number(), chunk.index(), chunk.bytes(), wireBytes, handle));
     }
 
     void countMalformed() {

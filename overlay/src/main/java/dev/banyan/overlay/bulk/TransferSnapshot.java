@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import dev.banyan.tree.protocol.NodeId;
@@ -19,7 +20,7 @@ import java.util.TreeMap;
  * @param resumedBytes bytes of verified chunks that were there from before, left by an earlier life of the node or an earlier transfer
  *     of the file
  * @param verifiedBytesPerSecond rate over about the last second
- * @param sentBytes payload of all chunks handed to links, repairs included
+ * @param sentBytes payload of all chunks handed to links, before compression, repairs included
  * @param sentBytesPerSecond rate over about the last second
  * @param sentBytesPerPeer the same, by peer; peers whose link is closed included
  * @param stats what the core counted: duplicates, wrong chunks, broken rules
@@ -27,9 +28,10 @@ import java.util.TreeMap;
  * @param links open links
  * @param hotBytes memory that holds recent chunks
  * @param longestGap longest time between two successive verified chunks so far
- * @param receivedPerPeer payload of all chunks received, by peer; duplicates included
- * @param crossSiteSentBytes the part of the sent payload that went to other sites
- * @param crossSiteReceivedBytes the part of the received payload that came from other sites
+ * @param receivedPerPeer payload of all chunks received, as compressed, by peer; duplicates included
+ * @param crossSiteSentBytes the part of the sent payload that went to other sites, as compressed
+ * @param crossSiteReceivedBytes the part of the received payload that came from other sites, as compressed
+ * @param saved what this node did not have to receive
  */
 public record TransferSnapshot(
         MemberState state,
@@ -49,7 +51,8 @@ public record TransferSnapshot(
         Duration longestGap,
         Map<NodeId, Received> receivedPerPeer,
         long crossSiteSentBytes,
-        long crossSiteReceivedBytes) {
+        long crossSiteReceivedBytes,
+        SavedBytes saved) {
     public TransferSnapshot {
         receivedPerPeer = Collections.unmodifiableMap(new TreeMap<>(receivedPerPeer));
         sentBytesPerPeer = Collections.unmodifiableMap(new TreeMap<>(sentBytesPerPeer));

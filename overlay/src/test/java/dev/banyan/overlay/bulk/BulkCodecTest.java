@@ -13,7 +13,6 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.tree.Cases;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
@@ -57,7 +56,7 @@ class BulkCodecTest {
                 BulkFrame.End.of(1L << 40, "0123456789abcdef".repeat(4)),
                 new BulkFrame.PagesWanted(PAGES),
                 new BulkFrame.PureRelay())) {
-            ByteBuf payload = BulkCodec.encode(frame, WireVersions.OWN.newest(), UnpooledByteBufAllocator.DEFAULT);
+            ByteBuf payload = BulkCodec.encode(frame, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT);
             assertThat(codec.decode(new Frame(BulkCodec.typeOf(frame), payload)))
                     .isEqualTo(new DecodedFrame.Control(frame));
             assertThat(payload.readerIndex()).isZero();
@@ -68,9 +67,9 @@ class BulkCodecTest {
 
     @Test
     void chunksAndPagesMustHaveTheLengthTheHeaderSays() {
-        assertThat(decode(BulkCodec.CHUNK, number(0).writeZero(16_384))).isEqualTo(new DecodedFrame.Chunk(0, 16_384));
+        assertThat(decode(BulkCodec.CHUNK, number(0).writeZero(16_384))).isEqualTo(new DecodedFrame.Chunk(0, 16_384, false));
         assertThat(decode(BulkCodec.CHUNK, number(CHUNKS - 1).writeZero(5)))
-                .isEqualTo(new DecodedFrame.Chunk(CHUNKS - 1, 5));
+                .isEqualTo(new DecodedFrame.Chunk(CHUNKS - 1, 5, false));
         assertThat(decode(BulkCodec.PAGE, page(4, 45 * 32 + 44 * 8))).isEqualTo(new DecodedFrame.Page(4, 45 * 32));
         assertMalformed(BulkCodec.CHUNK, number(0).writeZero(16_383), "chunk 0 has 16383 instead of 16384 bytes");
         assertMalformed(BulkCodec.CHUNK, number(CHUNKS - 1).writeZero(6), "6 instead of 5");
@@ -107,7 +106,7 @@ class BulkCodecTest {
     void anEndOfAStreamInWhichABitFlippedOnTheWayIsRefused() {
         BulkFrame end = BulkFrame.End.of(1L << 40, "0123456789abcdef".repeat(4));
         for (int at = 1; at < Long.BYTES + 32 + Integer.BYTES; at++) {
-            ByteBuf payload = BulkCodec.encode(end, WireVersions.OWN.newest(), UnpooledByteBufAllocator.DEFAULT);
+            ByteBuf payload = BulkCodec.encode(end, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT);
             payload.setByte(at, payload.getByte(at) ^ 1 << at % 8);
             assertMalformed(BulkCodec.END, payload, "");
             payload.release();

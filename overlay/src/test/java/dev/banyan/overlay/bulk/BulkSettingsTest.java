@@ -24,7 +24,8 @@ class BulkSettingsTest {
                         64 << 10,
                         1 << 20,
                         Duration.ofMillis(100),
-                        false));
+                        false,
+                        PatchMode.AUTO));
     }
 
     @Test
@@ -33,5 +34,12 @@ class BulkSettingsTest {
         assertThatThrownBy(() -> BulkSettings.from(Section.at(wrong, "banyan.bulk")))
                 .isInstanceOf(ConfigException.class)
                 .hasMessageContaining("banyan.bulk.inbox-bytes");
+    }
+
+    @Test
+    void anUnknownPatchModeIsRejected() {
+        var wrong = ConfigFactory.parseString("banyan.bulk.patch = on").withFallback(ConfigFactory.load());
+        assertThatThrownBy(() -> BulkSettings.from(Section.at(wrong, "banyan.bulk")))
+                .hasMessageContainingAll("banyan.bulk.patch", "auto, always or never");
     }
 }

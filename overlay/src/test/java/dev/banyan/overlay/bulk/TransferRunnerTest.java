@@ -312,7 +312,7 @@ class TransferRunnerTest extends TransferNodes {
         LinkEnd end = hostile.dialRaw(source, header, link -> {
             ByteBuf map = BulkCodec.encode(
                     new BulkFrame.HaveMap(Bitmap.none(header.chunkCount()), Bitmap.none(header.pageCount())),
-                    link.version(),
+                    CompressionSupport.NO,
                     ByteBufAllocator.DEFAULT);
             link.send(BulkCodec.HAVE_MAP, map);
             map.release();

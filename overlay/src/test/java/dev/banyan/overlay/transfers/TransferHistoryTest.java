@@ -1,5 +1,6 @@
 package dev.banyan.overlay.transfers;
 
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -68,7 +69,7 @@ class TransferHistoryTest {
                 Duration.ZERO,
                 Map.of(),
                 0,
-                0);
+                0, SavedBytes.NONE);
     }
 
     @Test

@@ -169,6 +169,11 @@ public final class Section {
         return read(key, "must be a non-blank string", value -> value.getString(VALUE), text -> !text.isBlank());
     }
 
+    /** The same for an advanced setting, whose default is {@code otherwise}. */
+    public String text(String key, String otherwise) {
+        return or(key, otherwise).text(key);
+    }
+
     /** A text that may be empty. */
     public String optionalText(String key) {
         return read(key, "must be a string", value -> value.getString(VALUE), text -> true);

@@ -53,7 +53,7 @@ final class Intake {
      *
      * @return whether it is to be verified
      */
-    boolean chunk(int number, int index, int bytes, long handle) {
+    boolean chunk(int number, int index, int bytes, int wireBytes, long handle) {
         BulkPeer link = state.links.get(number);
         if (link == null) {
             state.counters.strayBytes += bytes;
@@ -70,7 +70,7 @@ final class Intake {
         link.news.clear(index);
         link.downstream.remove(index);
         state.counters.receivedBytes += bytes;
-        meter.received(bytes);
+        meter.received(wireBytes);
         if (state.chunks.isInHand(index)) {
             state.counters.duplicateBytes += bytes;
             return drop(handle, TransferEffect.DropReason.DUPLICATE);

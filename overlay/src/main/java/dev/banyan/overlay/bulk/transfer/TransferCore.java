@@ -245,8 +245,26 @@ public final class TransferCore {
     public List<TransferEffect> sendDone(long nowNanos, int link, int index) {
         return onLink(nowNanos, link, open -> {
             if (open.downstream.sent(index)) {
-                open.sentNanos = state.nowNanos;
-                meter.sent(state.header.chunkLength(index));
+                sent(open, state.header.chunkLength(index));
+            }
+        });
+    }
+
+    private void sent(BulkPeer link, int wireBytes) {
+        link.sentNanos = state.nowNanos;
+        meter.sent(wireBytes);
+    }
+
+    /**
+     * As {@link #sendDone}, for a compressed chunk. Measured rates count its bytes on the wire.
+     *
+     * @param linksSlow false if chunks may have waited for the CPU, so that the rate is only a lower bound of the uplink's
+     */
+    public List<TransferEffect> compressedSendDone(long nowNanos, int link, int index, int wireBytes, boolean linksSlow) {
+        return onLink(nowNanos, link, open -> {
+            if (open.downstream.sent(index)) {
+                sent(open, wireBytes);
+                open.keptUp |= !linksSlow;
             }
         });
     }
@@ -307,8 +325,13 @@ public final class TransferCore {
      * @param handle by which the effects speak of its bytes
      */
     public List<TransferEffect> chunkReceived(long nowNanos, int link, int index, int bytes, long handle) {
+        return chunkReceived(nowNanos, link, index, bytes, bytes, handle);
+    }
+
+    /** The same for a chunk that may be compressed. Credit counts its plain {@code bytes}, measured rates its {@code wireBytes}. */
+    public List<TransferEffect> chunkReceived(long nowNanos, int link, int index, int bytes, int wireBytes, long handle) {
         state.nowNanos = nowNanos;
-        if (intake.chunk(link, index, bytes, handle)) {
+        if (intake.chunk(link, index, bytes, wireBytes, handle)) {
             holdBack.progressed();
         }
         return update();

@@ -1,0 +1,101 @@
+package dev.banyan.overlay.bulk;
+
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.function.Function;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+
+/** Converts between the frame of a chunk and its compressed form, {@code u32 index, u32 plain length, zstd frame}. Any thread. */
+final class ChunkCompression {
+    private static final Logger LOG = LoggerFactory.getLogger(ChunkCompression.class);
+    private static final int HEADER_BYTES = BulkCodec.INDEX_BYTES + Integer.BYTES;
+
+    /** A chunk is sent plain unless compression saves one part in this many. */
+    private static final int SAVING_PARTS = 16;
+
+    private static volatile CompressionSupport support = CompressionSupport.UNKNOWN;
+
+    private ChunkCompression() {}
+
+    /** Whether the library works in this process; unknown until {@link #load}. */
+    static CompressionSupport support() {
+        return support;
+    }
+
+    /** Loads the library on the first call, which blocks. */
+    static synchronized CompressionSupport load() {
+        if (support == CompressionSupport.UNKNOWN) {
+            try {
+                ZstdLibrary.load();
+                support = CompressionSupport.YES;
+            } catch (NoClassDefFoundError e) {
+                LOG.info("transfers are not compressed: com.github.luben:zstd-jni is not on the class path");
+                support = CompressionSupport.NO;
+            } catch (LinkageError | RuntimeException e) {
+                LOG.warn(
+                        "transfers are not compressed: cannot load zstd: {}; set the system property ZstdTempFolder"
+                                + " to a writable directory that is not mounted noexec",
+                        String.valueOf(e.getMessage()).lines().findFirst().orElse(""));
+                support = CompressionSupport.NO;
+            }
+        }
+        return support;
+    }
+
+    /** Returns a new buffer; empty if too little is saved or the library does not work. May block. */
+    static Optional<ByteBuf> compress(ByteBuf frame, ByteBufAllocator allocator) {
+        if (load() == CompressionSupport.NO) {
+            return Optional.empty();
+        }
+        int plainBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
+        ByteBuf scratch = allocator.directBuffer(ZstdLibrary.bound(plainBytes));
+        try {
+            int bytes = withContiguous(
+                    TransferFile.content(frame),
+                    allocator,
+                    plain -> ZstdLibrary.compress(plain, scratch.nioBuffer(0, scratch.capacity())));
+            if (HEADER_BYTES + bytes >= frame.readableBytes() - plainBytes / SAVING_PARTS) {
+                return Optional.empty();
+            }
+            return Optional.of(allocator
+                    .directBuffer(HEADER_BYTES + bytes)
+                    .writeInt(frame.getInt(frame.readerIndex()))
+                    .writeInt(plainBytes)
+                    .writeBytes(scratch, 0, bytes));
+        } finally {
+            scratch.release();
+        }
+    }
+
+    /** Returns a frame for {@link #decompress} to fill. {@link BulkCodec} must have checked the declared length. */
+    static ByteBuf allocatePlain(ByteBuf compressed, ByteBufAllocator allocator) {
+        int bytes = BulkCodec.INDEX_BYTES + compressed.getInt(compressed.readerIndex() + BulkCodec.INDEX_BYTES);
+        return allocator
+                .directBuffer(bytes, bytes)
+                .writeInt(compressed.getInt(compressed.readerIndex()))
+                .writerIndex(bytes);
+    }
+
+    /** Returns false if the data is invalid or does not have the declared length. */
+    static boolean decompress(ByteBuf compressed, ByteBuf plain) {
+        return withContiguous(
+                compressed.slice().skipBytes(HEADER_BYTES),
+                plain.alloc(),
+                data -> ZstdLibrary.decompress(data, TransferFile.content(plain).nioBuffer()));
+    }
+
+    private static <T> T withContiguous(ByteBuf bytes, ByteBufAllocator allocator, Function<ByteBuffer, T> use) {
+        if (bytes.isDirect() && bytes.nioBufferCount() == 1) {
+            return use.apply(bytes.nioBuffer());
+        }
+        ByteBuf copy = allocator.directBuffer(bytes.readableBytes());
+        try {
+            return use.apply(copy.writeBytes(bytes).nioBuffer());
+        } finally {
+            copy.release();
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.link.Link;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+
+/**
+ * Negotiates compression on one bulk link. Each end states its support in its have-map. One that does not know it yet is asked before the
+ * first compressed chunk, so a node loads the library only when it needs it. Used on the transfer's event loop only.
+ */
+final class CompressionHandshake {
+    private final PatchMode mode;
+    private final DiskQueue disk;
+    private CompressionSupport peer = CompressionSupport.UNKNOWN;
+    private boolean asked;
+    private boolean answered;
+
+    CompressionHandshake(PatchMode mode, DiskQueue disk) {
+        this.mode = mode;
+        this.disk = disk;
+    }
+
+    CompressionSupport own() {
+        return mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.support();
+    }
+
+    CompressionSupport peer() {
+        return peer;
+    }
+
+    /** Whether neither end has ruled it out. */
+    boolean isPossible() {
+        return own() != CompressionSupport.NO && peer != CompressionSupport.NO;
+    }
+
+    /** The peer's first definite statement holds for the life of the link. */
+    void stated(CompressionSupport support) {
+        if (peer == CompressionSupport.UNKNOWN) {
+            peer = support;
+        }
+    }
+
+    /** Asks the peer, once. */
+    void ask(Link link) {
+        if (!asked) {
+            asked = true;
+            link.send(BulkCodec.COMPRESSION_QUERY, Unpooled.EMPTY_BUFFER);
+        }
+    }
+
+    /** Responds to the peer's query, once. */
+    void answer(Link link) {
+        if (!answered) {
+            answered = true;
+            disk.run(
+                    () -> mode == PatchMode.NEVER ? CompressionSupport.NO : ChunkCompression.load(),
+                    support -> reply(link, support),
+                    failure -> reply(link, CompressionSupport.NO));
+        }
+    }
+
+    private static void reply(Link link, CompressionSupport support) {
+        ByteBuf payload = Unpooled.copyBoolean(support == CompressionSupport.YES);
+        try {
+            link.send(BulkCodec.COMPRESSION_REPLY, payload);
+        } finally {
+            payload.release();
+        }
+    }
+}

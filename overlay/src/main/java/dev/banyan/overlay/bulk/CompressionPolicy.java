@@ -1,0 +1,85 @@
+package dev.banyan.overlay.bulk;
+
+import java.util.HashSet;
+import java.util.Set;
+/** Decides which chunks of one transfer this node compresses. Pure; not thread-safe. */
+final class CompressionPolicy {
+    /** About a quarter of what one core compresses, so a wrong decision costs little. */
+    static final long SLOW_BITS_PER_SECOND = 320_000_000;
+
+    /** The links are slow if chunks wait this long for them before {@link #SAMPLE_BYTES} have left. */
+    private static final long SAMPLE_NANOS = 100_000_000;
+
+    private static final long SAMPLE_BYTES = SLOW_BITS_PER_SECOND / Byte.SIZE * SAMPLE_NANOS / 1_000_000_000;
+
+    /** After every so many incompressible chunks in a row, one more is skipped between attempts. */
+    private static final int FAILURES_PER_SKIP = 4;
+
+    private static final int SKIPS_MAX = 15;
+
+    private final PatchMode mode;
+    private final Set<Integer> fullLinks = new HashSet<>();
+    private long updatedNanos;
+    private long waitedNanos;
+    private long sentBytes;
+    private boolean slow;
+    private int failures;
+    private int skips;
+
+    CompressionPolicy(PatchMode mode) {
+        this.mode = mode;
+    }
+
+    /** @param limitBitsPerSecond the link's lowest rate limit; {@link Long#MAX_VALUE} for none */
+    boolean paysOn(boolean crossSite, long limitBitsPerSecond) {
+        return switch (mode) {
+            case ALWAYS -> true;
+            case NEVER -> false;
+            case AUTO -> crossSite || slow || limitBitsPerSecond <= SLOW_BITS_PER_SECOND;
+        };
+    }
+
+    /** Whether the links, rather than CPUs or disks, have held the transfer below {@link #SLOW_BITS_PER_SECOND}. */
+    boolean areLinksSlow() {
+        return slow;
+    }
+
+    /** Records whether chunks wait for a link from now on. */
+    void linkFull(long nowNanos, int link, boolean full) {
+        waitedNanos += fullLinks.isEmpty() ? 0 : nowNanos - updatedNanos;
+        updatedNanos = nowNanos;
+        if (full) {
+            fullLinks.add(link);
+        } else {
+            fullLinks.remove(link);
+        }
+        if (waitedNanos >= SAMPLE_NANOS) {
+            endSample(true);
+        }
+    }
+
+    /** A link has taken a chunk. A sample ends only with the next one, so that the wait for a large chunk counts. */
+    void sent(int wireBytes) {
+        if (sentBytes >= SAMPLE_BYTES) {
+            endSample(false);
+        }
+        sentBytes += wireBytes;
+    }
+
+    private void endSample(boolean wasSlow) {
+        slow = wasSlow;
+        waitedNanos = 0;
+        sentBytes = 0;
+    }
+
+    /** Whether to try the next chunk. Incompressible content is only sampled. */
+    boolean attemptsNext() {
+        boolean attempts = skips >= failures / FAILURES_PER_SKIP;
+        skips = attempts ? 0 : skips + 1;
+        return attempts;
+    }
+
+    void attempted(boolean saved) {
+        failures = saved ? 0 : Math.min(failures + 1, SKIPS_MAX * FAILURES_PER_SKIP);
+    }
+}

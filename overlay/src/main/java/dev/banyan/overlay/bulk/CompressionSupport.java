@@ -1,0 +1,26 @@
+package dev.banyan.overlay.bulk;
+
+import java.util.stream.Stream;
+/** Whether a node accepts compressed chunks. */
+enum CompressionSupport {
+    NO(0),
+    YES(1),
+    /** It has not loaded the library yet, and does so when a peer asks. */
+    UNKNOWN(2);
+
+    private final int code;
+
+    CompressionSupport(int code) {
+        this.code = code;
+    }
+
+    /** The byte on the wire. */
+    int code() {
+        return code;
+    }
+
+    /** A code of a later version counts as {@link #NO}. */
+    static CompressionSupport of(int code) {
+        return Stream.of(values()).filter(value -> value.code == code).findAny().orElse(NO);
+    }
+}

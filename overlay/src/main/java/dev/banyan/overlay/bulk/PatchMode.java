@@ -1,0 +1,22 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.tree.config.Section;
+/** When a node spends CPU time on patches and compression to transfer fewer bytes: {@code banyan.bulk.patch}. */
+public enum PatchMode {
+    /** Unless the links are so fast that the transfer would take longer. */
+    AUTO,
+    /** Whenever that saves bytes. */
+    ALWAYS,
+    /** The node uses no patches, and neither sends nor accepts compressed chunks. */
+    NEVER;
+
+    static PatchMode from(Section bulk) {
+        String text = bulk.text("patch", "auto");
+        return switch (text) {
+            case "auto" -> AUTO;
+            case "always" -> ALWAYS;
+            case "never" -> NEVER;
+            default -> throw bulk.bad("patch", "must be auto, always or never, was " + text);
+        };
+    }
+}

@@ -1,0 +1,38 @@
+package dev.banyan.overlay.bulk;
+
+import java.nio.ByteBuffer;
+import com.github.luben.zstd.Zstd;
+import com.github.luben.zstd.ZstdException;
+import com.github.luben.zstd.util.Native;
+
+/** The only class that refers to zstd-jni, which may be missing. All buffers are direct. Any thread. */
+final class ZstdLibrary {
+    private static final int LEVEL = 3;
+
+    private ZstdLibrary() {}
+
+    /** Unpacks the native library, loads it and deletes the file. */
+    static void load() {
+        Native.load();
+    }
+
+    /** The room that {@link #compress} needs. */
+    static int bound(int plainBytes) {
+        return (int) Zstd.compressBound(plainBytes);
+    }
+
+    /** Returns the compressed length. */
+    static int compress(ByteBuffer plain, ByteBuffer into) {
+        return Zstd.compress(into, plain, LEVEL);
+    }
+
+    /** Returns whether the input is valid and fills the buffer exactly. Allocates no window, whatever the input declares. */
+    static boolean decompress(ByteBuffer compressed, ByteBuffer into) {
+        int expected = into.remaining();
+        try {
+            return Zstd.decompress(into, compressed) == expected;
+        } catch (ZstdException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package dev.banyan.overlay.bulk.transfer;
+
+/**
+ * The bytes of a transfer that one recipient did not have to receive, by cause.
+ *
+ * @param reuse found in a previous version or a partial copy
+ * @param patch restored from a patch, less the size of the patch
+ * @param notPatched why no patch was used; empty if one was, or if none was considered
+ */
+public record SavedBytes(long compression, long reuse, long patch, String notPatched) {
+    public static final SavedBytes NONE = new SavedBytes(0, 0, 0, "");
+
+    public SavedBytes {
+        if (compression < 0 || reuse < 0 || patch < 0) {
+            throw new IllegalArgumentException(
+                    "saved bytes must not be negative: " + compression + ", " + reuse + ", " + patch);
+        }
+        notPatched = UntrustedText.reason(notPatched);
+    }
+}
