@@ -130,6 +130,14 @@ public interface Deployments {
      */
     CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles);
 
+    /**
+     * Asks the members that are current in a status how many bytes they saved when they received its version. A member remembers
+     * that for as long as {@link Group#transfers} lists the transfer.
+     */
+    default CompletionStage<Savings> savings(DeploymentStatus status) {
+        throw unsupported();
+    }
+
     /** The default methods keep an application's own implementations, such as test doubles, compiling. */
     private UnsupportedOperationException unsupported() {
         return new UnsupportedOperationException(getClass().getName() + " does not implement this method");

@@ -73,6 +73,16 @@ public interface Group {
     }
 
     /**
+     * Returns the bytes that compression, reuse and patches have saved in a transfer: on its source, for all recipients that have the file;
+     * on any other member, for that member. Empty if {@link #transfers} does not list it.
+     *
+     * @throws OverlayException if the ID is malformed
+     */
+    default Optional<Savings> savings(String transferId) {
+        throw new UnsupportedOperationException("Group.savings is not implemented");
+    }
+
+    /**
      * Returns the round-trip times from this node to the other members, by member name. Members whose time is unknown
      * are omitted. This queries all members for their network coordinates.
      *

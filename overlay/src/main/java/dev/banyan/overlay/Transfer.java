@@ -23,6 +23,11 @@ public interface Transfer {
         return Optional.empty();
     }
 
+    /** Returns the bytes that compression, reuse and patches have saved the recipients that have the file. */
+    default Savings savings() {
+        return Savings.NONE;
+    }
+
     /** Returns the current progress of the recipients. */
     TransferProgress progressNow();
 

@@ -9,7 +9,7 @@ import java.util.List;
  * @param id the transfer's ID
  * @param fileBytes the size of the file, in bytes
  * @param elapsed the time from the start of the transfer to the last result
- * @param bytesSent the number of payload bytes that the source sent, including retransmissions
+ * @param bytesSent the number of payload bytes that the source sent, before compression and including retransmissions
  * @param members one result for each recipient that was in the group during the transfer, sorted by name. The source is
  *     included only for a rollback
  */

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The status of a transfer on this node.
+ * The status of a transfer on this node. Payload is counted before compression; see {@link Group#savings}.
  *
  * @param id the transfer's ID
  * @param source the name of the node that sends the file

@@ -17,7 +17,7 @@ public record TransferTraffic(List<Link> links, List<String> unreported) {
     /**
      * The content that one member has received from another.
      *
-     * @param bytes payload, including duplicates
+     * @param bytes payload as compressed, including duplicates
      * @param crossesSites whether the two are known to be in different sites
      */
     public record Link(String from, String to, long bytes, boolean crossesSites) {}

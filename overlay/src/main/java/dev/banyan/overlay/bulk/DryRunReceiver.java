@@ -72,7 +72,7 @@ final class DryRunReceiver {
 
     private void tell(long lackingBytes) {
         if (!cancelled) {
-            told.accept(new MemberState.Verified(Optional.empty(), Optional.of(lackingBytes)));
+            told.accept(new MemberState.Verified(Optional.empty(), Optional.of(lackingBytes), Optional.empty()));
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.release.ReleaseSender;
 import dev.banyan.tree.protocol.NodeId;
 import java.nio.channels.FileChannel;
@@ -43,4 +44,7 @@ public interface DeployHost {
 
     /** Creates an unnamed temporary file. */
     FileChannel temporaryFile(String name);
+
+    /** What this member saved when it last received a transfer of this name; empty if it remembers none. */
+    Optional<SavedBytes> saved(String transferName);
 }

@@ -20,6 +20,7 @@ public final class DeploymentService {
     private final Rollouts rollouts;
     private final StatusQueries queries;
     private final OperatorCommands commands;
+    private final SavingsSurvey savings;
 
     /**
      * The resources that a group provides.
@@ -45,6 +46,7 @@ public final class DeploymentService {
                         .map(directory -> directory.resolve("deployed").resolve(host.group())),
                 new DeployThread(host.self().name()));
         ContentSupply supply = new ContentSupply(context, wiring.queries(), this::demand);
+        this.savings = new SavingsSurvey(host, wiring.queries());
         this.root = new RootRequests(host, wiring.queries(), supply::wanted);
         this.followers = new Followers(context, root);
         MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::report);
@@ -99,6 +101,6 @@ public final class DeploymentService {
 
     /** The commands and queries. */
     public Deployments api() {
-        return new DeploymentsView(context, commands, queries, Optional.empty());
+        return new DeploymentsView(context, commands, queries, savings, Optional.empty());
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentPlan;
@@ -32,11 +33,11 @@ import java.util.function.Supplier;
  *
  * @param named the environment, normalized; empty to use the only one of each name
  */
-record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQueries queries, Optional<String> named)
+record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQueries queries, SavingsSurvey saved, Optional<String> named)
         implements Deployments {
     @Override
     public Deployments environment(String environment) {
-        return new DeploymentsView(context, commands, queries, Optional.of(DeploymentKey.normalized(environment)));
+        return new DeploymentsView(context, commands, queries, saved, Optional.of(DeploymentKey.normalized(environment)));
     }
 
     /** The environments in use or, if there are none, the removed ones. */
@@ -56,6 +57,11 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
         SortedMap<String, Ledger> trusted = context.trusted(name);
         return inUse(
                 trusted.isEmpty() ? context.records().displayed(context.host().group(), name) : trusted);
+    }
+
+    @Override
+    public CompletionStage<Savings> savings(DeploymentStatus status) {
+        return Callbacks.handOver(saved.ask(status));
     }
 
     @Override

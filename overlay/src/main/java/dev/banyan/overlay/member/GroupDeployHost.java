@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.deploy.DeployHost;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.release.ReleaseSender;
@@ -68,5 +69,10 @@ record GroupDeployHost(GroupMember member, MemberLabels memberLabels) implements
     @Override
     public FileChannel temporaryFile(String name) {
         return member.sender().spoolFile(name);
+    }
+
+    @Override
+    public Optional<SavedBytes> saved(String transferName) {
+        return member.history().lastSaved(transferName);
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
@@ -572,6 +573,11 @@ public final class GroupMember implements Group {
     @Override
     public CompletionStage<TransferTraffic> traffic(String transferId) {
         return Callbacks.handOver(traffic.ask(transferId));
+    }
+
+    @Override
+    public Optional<Savings> savings(String transferId) {
+        return history.savings(TrafficSurvey.parse(transferId));
     }
 
     @Override

@@ -64,15 +64,19 @@ final class TrafficSurvey {
 
     /** See {@link dev.banyan.overlay.Group#traffic}. */
     CompletionStage<TransferTraffic> ask(String transferId) {
-        TransferId id;
-        try {
-            id = TransferId.parse(transferId);
-        } catch (IllegalArgumentException e) {
-            throw new OverlayException(String.valueOf(e.getMessage()), e);
-        }
+        TransferId id = parse(transferId);
         Duration bySize = TIME_PER_MEMBER.multipliedBy(members.getAsInt());
         Duration timeout = Collections.min(List.of(TIMEOUT_MAX, Collections.max(List.of(TIMEOUT_MIN, bySize))));
         return questions.ask(id.toString(), timeout).thenApply(TrafficSurvey::traffic);
+    }
+
+    /** Parses an ID that an application has given. */
+    static TransferId parse(String transferId) {
+        try {
+            return TransferId.parse(transferId);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
     }
 
     private static TransferTraffic traffic(GatheredAnswers<String> answers) {

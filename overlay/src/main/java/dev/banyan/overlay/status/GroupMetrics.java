@@ -140,6 +140,16 @@ final class GroupMetrics {
     }
 
     private void add(NodeStatus.Progress progress) {
+        all.counters(
+                "banyan_transfer_saved_bytes",
+                "File bytes that the node did not have to receive, by cause (compression, reuse, patch).",
+                "cause",
+                progress.savedBytes());
+        all.counters(
+                "banyan_transfer_unpatched",
+                "Transfers that the node received without a patch, by reason.",
+                "reason",
+                progress.notPatched());
         all.gauge(
                 "banyan_transfer_missing_bytes",
                 "Bytes that remain to be received in incoming transfers.",

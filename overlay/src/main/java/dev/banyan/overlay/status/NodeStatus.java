@@ -1,5 +1,7 @@
 package dev.banyan.overlay.status;
 
+import java.util.Objects;
+import java.util.Map;
 import dev.banyan.overlay.TopicStats;
 import java.util.List;
 import java.util.SortedMap;
@@ -94,6 +96,8 @@ public record NodeStatus(
      * @param receivedBytes file bytes received since the node joined the group, including duplicates
      * @param duplicateBytes file bytes received more than once
      * @param rejectedChunks chunks that failed verification and were requested again
+     * @param savedBytes file bytes that the node did not have to receive, by cause: compression, reuse or patch
+     * @param notPatched transfers received without a patch, by reason
      */
     public record Progress(
             long missingBytes,
@@ -101,7 +105,15 @@ public record NodeStatus(
             double idleSeconds,
             long receivedBytes,
             long duplicateBytes,
-            long rejectedChunks) {}
+            long rejectedChunks,
+            Map<String, Long> savedBytes,
+            Map<String, Long> notPatched) {
+        public Progress {
+            // Absent in the responses of earlier releases.
+            savedBytes = Objects.requireNonNullElse(savedBytes, Map.of());
+            notPatched = Objects.requireNonNullElse(notPatched, Map.of());
+        }
+    }
 
     /**
      * Resource usage.

@@ -485,10 +485,16 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             }
         }
 
+        private MemberState withSavings(MemberState state) {
+            return state instanceof MemberState.Verified verified
+                    ? history.saved(id).map(verified::with).orElse(verified)
+                    : state;
+        }
+
         private void tellState(MemberState state) {
             group.later(() -> {
                 history.stateChanged(id, state, completion.isUnchanged());
-                wiring.tell((coordinator, now) -> coordinator.localState(now, id, completion.reported(state)));
+                wiring.tell((coordinator, now) -> coordinator.localState(now, id, withSavings(completion.reported(state))));
                 handler.stateChanged(state);
             });
         }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.transfers;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.MemberProgress;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
@@ -79,6 +80,12 @@ public final class OutgoingTransfer implements Transfer {
 
     void note(List<String> sentences) {
         notes = sentences;
+    }
+
+    @Override
+    public Savings savings() {
+        TransferOutcome outcome = latest;
+        return outcome == null ? Savings.NONE : SavingsSum.of(header, outcome);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.transfers;
 
+import java.util.TreeMap;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.TransferStatus.State;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -21,6 +23,8 @@ public final class TransferActivity {
      * @param rejectedChunks chunks that arrived with a wrong digest
      * @param crossSiteSentBytes payload sent to other sites
      * @param crossSiteReceivedBytes payload received from other sites
+     * @param savedBytes payload that this node did not have to receive, by cause
+     * @param notPatched the number of transfers that this node has received without a patch, by reason
      */
     public record Metrics(
             Duration idle,
@@ -28,12 +32,16 @@ public final class TransferActivity {
             long duplicateBytes,
             long rejectedChunks,
             long crossSiteSentBytes,
-            long crossSiteReceivedBytes) {}
+            long crossSiteReceivedBytes,
+            Map<String, Long> savedBytes,
+            Map<String, Long> notPatched) {}
 
     private static final TransferStats NOTHING = new TransferStats(0, 0, 0, 0, 0, 0, 0, 0, 0);
 
     private final LongSupplier nanoClock;
     private final Map<TransferId, Long> advancedNanos = new HashMap<>();
+    private final Map<String, Long> savedBytes = new TreeMap<>(Map.of("compression", 0L, "reuse", 0L, "patch", 0L));
+    private final Map<String, Long> notPatched = new TreeMap<>();
     private long receivedBytes;
     private long duplicateBytes;
     private long rejectedChunks;
@@ -73,6 +81,18 @@ public final class TransferActivity {
         crossSiteReceivedBytes += increase(
                 before.counter(TransferSnapshot::crossSiteReceivedBytes),
                 after.counter(TransferSnapshot::crossSiteReceivedBytes));
+        countSavings(before, after);
+    }
+
+    private void countSavings(TransferEntry before, TransferEntry after) {
+        SavedBytes old = before.saved().orElse(SavedBytes.NONE);
+        SavedBytes now = after.saved().orElse(SavedBytes.NONE);
+        savedBytes.merge("compression", increase(old.compression(), now.compression()), Long::sum);
+        savedBytes.merge("reuse", increase(old.reuse(), now.reuse()), Long::sum);
+        savedBytes.merge("patch", increase(old.patch(), now.patch()), Long::sum);
+        if (before.state() == State.RECEIVING && after.state() == State.COMPLETE && !now.notPatched().isEmpty()) {
+            notPatched.merge(SavingsSum.bounded(now.notPatched(), notPatched.keySet()), 1L, Long::sum);
+        }
     }
 
     /** A transfer that restarts after an internal error counts from 0 again. */
@@ -96,6 +116,6 @@ public final class TransferActivity {
                 duplicateBytes,
                 rejectedChunks,
                 crossSiteSentBytes,
-                crossSiteReceivedBytes);
+                crossSiteReceivedBytes, new TreeMap<>(savedBytes), new TreeMap<>(notPatched));
     }
 }

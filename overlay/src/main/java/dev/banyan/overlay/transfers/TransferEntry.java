@@ -1,5 +1,7 @@
 package dev.banyan.overlay.transfers;
 
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.Outcome;
 import dev.banyan.overlay.TransferStatus.State;
@@ -144,6 +146,23 @@ record TransferEntry(
         return results.map(known ->
                         RecipientResults.stands(fileBytes(), known, isOver(), detail.isEmpty() ? "finished" : detail))
                 .orElse(List.of());
+    }
+
+    /** What this node has saved; empty on the source, and if the transfer has no content. */
+    Optional<SavedBytes> saved() {
+        return source || !hasContent(header)
+                ? Optional.empty()
+                : Optional.of(snapshot.map(TransferSnapshot::saved).orElse(SavedBytes.NONE));
+    }
+
+    static boolean hasContent(TransferHeader header) {
+        return header.kind().sendsChunks() && header.fileBytes() > 0;
+    }
+
+    /** Those of all recipients on the source, and otherwise those of this node. */
+    Savings savings() {
+        return results.map(known -> SavingsSum.of(header, known))
+                .orElseGet(() -> SavingsSum.of(saved().stream().toList(), 0));
     }
 
     TransferStatus status() {

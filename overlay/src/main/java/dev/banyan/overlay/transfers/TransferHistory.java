@@ -1,5 +1,7 @@
 package dev.banyan.overlay.transfers;
 
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TransferStatus;
@@ -112,6 +114,25 @@ public final class TransferHistory {
                 .ifPresent(snapshot -> snapshot.receivedPerPeer()
                         .forEach((peer, bytes) -> received.merge(peer.name(), bytes, TransferSnapshot.Received::plus)));
         return received;
+    }
+
+    /** See {@link dev.banyan.overlay.Group#savings}. */
+    public synchronized Optional<Savings> savings(TransferId id) {
+        return Optional.ofNullable(entries.get(id)).map(TransferEntry::savings);
+    }
+
+    /** What this node has saved as a recipient. */
+    synchronized Optional<SavedBytes> saved(TransferId id) {
+        return Optional.ofNullable(entries.get(id)).flatMap(TransferEntry::saved);
+    }
+
+    /** What this node saved when it last received this name; empty if no such transfer is listed. */
+    public synchronized Optional<SavedBytes> lastSaved(String fileName) {
+        return entries.values().stream()
+                .filter(entry -> entry.header().fileName().equals(fileName)
+                        && entry.ended().equals(Optional.of(TransferStatus.Outcome.COMPLETE)))
+                .flatMap(entry -> entry.saved().stream())
+                .reduce((earlier, later) -> later);
     }
 
     /** The outcomes of transfers since this node joined the group. */

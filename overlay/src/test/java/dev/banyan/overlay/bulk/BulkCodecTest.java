@@ -151,7 +151,7 @@ class BulkCodecTest {
     @Test
     void framesOfALaterVersionAreNotKnown() {
         assertThat(IntStream.range(BulkCodec.HAVE, 64).filter(BulkCodec::knows))
-                .containsExactly(32, 33, 34, 35, 36, 37, 38, 39, 40, 48, 49);
+                .containsExactly(32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 48, 49, 50);
     }
 
     @Test

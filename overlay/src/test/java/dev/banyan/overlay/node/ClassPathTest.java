@@ -56,6 +56,7 @@ class ClassPathTest {
             "jackson-dataformat-csv",
             "ssl-config-core",
             "sqlite-jdbc",
+            "zstd-jni",
             "netty-tcnative-boringssl-static",
             "netty-tcnative-classes",
             "netty-transport-native-epoll");

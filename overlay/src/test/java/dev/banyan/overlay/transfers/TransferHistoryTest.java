@@ -87,14 +87,14 @@ class TransferHistoryTest {
 
     @Test
     void tellsForHowLongATransferHasNotAdvancedAndWhatAllBrought() {
-        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ZERO, 0, 0, 0, 0, 0));
+        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ZERO, 0, 0, 0, 0, 0, Map.of("compression", 0L, "reuse", 0L, "patch", 0L), Map.of()));
         nanos = 10;
         history.started(HEADER, false, Optional.empty());
         nanos = 15;
         history.snapshot(HEADER.id(), verified(300));
         nanos = 22;
         history.snapshot(HEADER.id(), verified(300));
-        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ofNanos(7), 400, 30, 2, 0, 0));
+        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ofNanos(7), 400, 30, 2, 0, 0, Map.of("compression", 0L, "reuse", 0L, "patch", 0L), Map.of()));
 
         history.stateChanged(HEADER.id(), new MemberState.Verified(), false);
         assertThat(history.activity().idle()).isZero();
@@ -256,7 +256,7 @@ class TransferHistoryTest {
                 Optional.empty(),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                0);
+                0, List.of());
     }
 
     private static ResultEntry receiving(String name, long bytes) {

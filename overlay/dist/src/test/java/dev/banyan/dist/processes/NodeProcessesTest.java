@@ -1,5 +1,6 @@
 package dev.banyan.dist.processes;
 
+import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
@@ -11,7 +12,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Arrays;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -109,11 +109,14 @@ class NodeProcessesTest {
         assertThat(victim.transfer(app).path("resumedBytes").asLong()).isPositive();
     }
 
-    /** Writes the number into each file. */
+    /** Writes the number at both ends of each file, with incompressible bytes between. */
     private static Path version(Path app, int number) throws IOException {
         byte[] content = new byte[100_000];
-        Arrays.fill(content, (byte) number);
+        Random random = new Random(number);
         for (int file = 0; file < FILE_BYTES / content.length; file++) {
+            random.nextBytes(content);
+            content[0] = (byte) number;
+            content[content.length - 1] = (byte) number;
             Files.write(app.resolve("file-" + file), content);
         }
         return app;

@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
@@ -248,10 +249,10 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public List<TransferReport> transfers() {
-        return group.transfers().stream().map(NodeAdmin::transfer).toList();
+        return group.transfers().stream().map(this::transfer).toList();
     }
 
-    private static TransferReport transfer(TransferStatus t) {
+    private TransferReport transfer(TransferStatus t) {
         return new TransferReport(
                 t.id(),
                 t.source(),
@@ -282,7 +283,7 @@ final class NodeAdmin implements AdminBackend {
                 t.growing(),
                 // The table of a directory that is sent is never empty.
                 t.isDirectory() && t.fileBytes() == 0,
-                t.hook().map(HookLine::of).orElse(null));
+                t.hook().map(HookLine::of).orElse(null), group.savings(t.id()).orElse(Savings.NONE));
     }
 
     @Override

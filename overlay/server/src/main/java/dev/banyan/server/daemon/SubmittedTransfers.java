@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
@@ -89,7 +90,8 @@ final class SubmittedTransfers {
         if (entry.options().rehearsal()) {
             return;
         }
-        long sentBytes = Math.min(result.fileBytes(), result.bytesSent());
+        long compressedAway = entry.transfer().savings().compressionBytes() / Math.max(1, result.verified());
+        long sentBytes = Math.min(result.fileBytes(), result.bytesSent()) - compressedAway;
         if (sentBytes >= RATE_SAMPLE_BYTES_MIN) {
             lastRate = sentBytes / (result.elapsed().toNanos() / 1e9);
         }
@@ -167,7 +169,7 @@ final class SubmittedTransfers {
                 null,
                 null,
                 null,
-                null));
+                null, Savings.NONE));
     }
 
     private void requireNotEnded(String id) {
@@ -235,7 +237,7 @@ final class SubmittedTransfers {
                                 failures),
                 dryRun,
                 transfer.rollbackVersion().orElse(null),
-                crossSite(dryRun));
+                crossSite(dryRun), transfer.savings());
     }
 
     /** A dry run estimates for each other site what the member there needs that lacks most. */

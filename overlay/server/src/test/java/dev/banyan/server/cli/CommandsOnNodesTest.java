@@ -544,7 +544,9 @@ class CommandsOnNodesTest {
 
     @Test
     void anInterruptedSendPrintsHowToCancelTheTransfer() throws IOException {
-        Path file = Files.write(directory.resolve("slow.bin"), new byte[1 << 20]);
+        byte[] incompressible = new byte[1 << 20];
+        new Random(7).nextBytes(incompressible);
+        Path file = Files.write(directory.resolve("slow.bin"), incompressible);
         TestConsole sender = new TestConsole();
         CompletableFuture<Integer> sending =
                 CompletableFuture.supplyAsync(() -> send(sender, "", file.toString(), "--limit", "64kbit"), THREADS);

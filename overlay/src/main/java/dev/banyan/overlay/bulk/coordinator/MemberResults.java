@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
@@ -109,8 +110,9 @@ final class MemberResults {
                         ? "the member left the group"
                         : "the member failed or became unreachable")
                 + " while its hook was running";
+        Optional<SavedBytes> saved = own.state() instanceof MemberState.Verified state ? state.saved() : Optional.empty();
         return new ResultEntry(
-                own.node(), own.version(), new MemberState.Verified(Optional.of(HookRun.failed(why, List.of()))));
+                own.node(), own.version(), new MemberState.Verified(Optional.of(HookRun.failed(why, List.of())), Optional.empty(), saved));
     }
 
     /**
@@ -331,12 +333,14 @@ final class MemberResults {
         List<ResultEntry> unverified = new ArrayList<>();
         SortedMap<String, HookRun> hooks = new TreeMap<>();
         SortedMap<String, Long> lacking = new TreeMap<>();
+        List<SavedBytes> saved = new ArrayList<>();
         members.forEach((name, known) -> {
             ResultEntry entry = counting(name, known);
             if (entry.state() instanceof MemberState.Verified state) {
                 verified.add(entry.node());
                 state.hook().ifPresent(run -> hooks.put(name, run));
                 state.lackingBytes().ifPresent(bytes -> lacking.put(name, bytes));
+                state.saved().ifPresent(saved::add);
             } else {
                 unverified.add(entry);
             }
@@ -355,6 +359,6 @@ final class MemberResults {
                 sourceFailure,
                 hooks,
                 lacking,
-                summedBytes);
+                summedBytes, saved);
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -25,6 +26,7 @@ import java.util.TreeMap;
  * @param hooks of members that have the file and run a hook for it, by name
  * @param lackingBytes in a dry run, the bytes that each member would need, by name
  * @param summedBytes the verified bytes of all members, as summed on the way in a large transfer, where their own reports are rare; otherwise 0
+ * @param saved the savings of the verified members that have reported them
  */
 public record TransferOutcome(
         TransferId id,
@@ -37,11 +39,13 @@ public record TransferOutcome(
         Optional<String> sourceFailure,
         SortedMap<String, HookRun> hooks,
         SortedMap<String, Long> lackingBytes,
-        long summedBytes) {
+        long summedBytes,
+        List<SavedBytes> saved) {
     public TransferOutcome {
         verified = List.copyOf(verified);
         unverified = List.copyOf(unverified);
         absent = List.copyOf(absent);
+        saved = List.copyOf(saved);
         hooks = Collections.unmodifiableSortedMap(new TreeMap<>(hooks));
         lackingBytes = Collections.unmodifiableSortedMap(new TreeMap<>(lackingBytes));
     }
@@ -84,7 +88,7 @@ public record TransferOutcome(
                 sourceFailure,
                 runs,
                 lackingBytes,
-                summedBytes);
+                summedBytes, saved);
     }
 
     /** For people: {@code 14 of 15 verified}. */

@@ -28,8 +28,9 @@ public sealed interface MemberState {
      *
      * @param hook what became of its hook; empty if it runs none for the file. Nodes that do not know the field leave it out
      * @param lackingBytes in a dry run, the bytes that the member would need; otherwise empty. As for the hook
+     * @param saved what the member did not have to receive. As for the hook
      */
-    record Verified(Optional<HookRun> hook, Optional<Long> lackingBytes) implements MemberState {
+    record Verified(Optional<HookRun> hook, Optional<Long> lackingBytes, Optional<SavedBytes> saved) implements MemberState {
         /** It runs no hook. */
         public Verified() {
             this(Optional.empty());
@@ -37,7 +38,12 @@ public sealed interface MemberState {
 
         /** It runs one. */
         public Verified(Optional<HookRun> hook) {
-            this(hook, Optional.empty());
+            this(hook, Optional.empty(), Optional.empty());
+        }
+
+        /** Returns this state with the member's savings. */
+        public Verified with(SavedBytes savings) {
+            return new Verified(hook, lackingBytes, Optional.of(savings));
         }
 
         @Override

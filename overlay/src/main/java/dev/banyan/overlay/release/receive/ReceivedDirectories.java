@@ -91,7 +91,12 @@ public final class ReceivedDirectories implements DirectoryStore {
 
     /** The file name of a {@link TransferKind.Supply}. It differs from the directory's, so that it ends no transfer of that name. */
     public static String supplyName(String name, VersionId version) {
-        return name + "@" + version.text().substring(0, SUPPLY_DIGITS);
+        return supplyName(name, version.text());
+    }
+
+    /** The same for the {@link VersionId#text} of a version. */
+    public static String supplyName(String name, String version) {
+        return name + "@" + version.substring(0, SUPPLY_DIGITS);
     }
 
     /** The stored versions of a name. */

@@ -1,5 +1,8 @@
 package dev.banyan.server.admin.json;
 
+import dev.banyan.overlay.Savings;
+import org.jspecify.annotations.Nullable;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.DeploymentStatus;
 import java.util.EnumMap;
 import java.util.List;
@@ -11,6 +14,7 @@ import java.util.Objects;
  *
  * @param counts the number of members in each state, in the order of the states
  * @param environment empty for the default environment
+ * @param savings what the members saved when they received the version; only in the status of one deployment that has succeeded
  */
 public record DeploymentReport(
         String name,
@@ -25,7 +29,8 @@ public record DeploymentReport(
         List<Member> members,
         List<DeploymentStatus.Failure> failures,
         List<String> notes,
-        String environment) {
+        String environment,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
     public DeploymentReport {
         // Absent in the responses of earlier releases.
         environment = Objects.requireNonNullElse(environment, "");
@@ -51,6 +56,10 @@ public record DeploymentReport(
     }
 
     public static DeploymentReport of(DeploymentStatus status) {
+        return of(status, null);
+    }
+
+    public static DeploymentReport of(DeploymentStatus status, @Nullable Savings savings) {
         Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
         for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
             counts.put(state, status.count(state));
@@ -68,7 +77,7 @@ public record DeploymentReport(
                 status.members().stream().map(Member::of).toList(),
                 status.failures(),
                 status.notes(),
-                status.environment());
+                status.environment(), savings);
     }
 
     /** The number of members in a state. */

@@ -1,5 +1,7 @@
 package dev.banyan.server.admin.json;
 
+import dev.banyan.overlay.Savings;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param rehearsal the result of a dry run, once {@code done}; otherwise null
  * @param rollbackVersion the target version of a rollback; otherwise null
  * @param crossSite null unless the group has several sites; the estimate of a dry run, once {@code done}
+ * @param savings summed over the recipients that have the file; null from an earlier release
  */
 public record SendReport(
         String id,
@@ -43,7 +46,8 @@ public record SendReport(
         @Nullable Hooks hooks,
         @Nullable DryRun rehearsal,
         @Nullable String rollbackVersion,
-        @Nullable CrossSite crossSite) {
+        @Nullable CrossSite crossSite,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
     public SendReport {
         unfinished = List.copyOf(unfinished);
         missing = List.copyOf(missing);
@@ -71,7 +75,7 @@ public record SendReport(
                 hooks,
                 rehearsal,
                 rollbackVersion,
-                measured);
+                measured, savings);
     }
 
     /**

@@ -1,5 +1,7 @@
 package dev.banyan.server.admin.json;
 
+import dev.banyan.overlay.Savings;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param growing whether it is a stream whose length this node does not know yet
  * @param rollback whether it is a rollback, which carries no content
  * @param hook this node's own hook; null if none runs. {@code state} and {@code outcome} describe the delivery only
+ * @param savings on the source, those of all recipients that have the file; otherwise this node's. Null from an earlier release
  */
 public record TransferReport(
         String id,
@@ -46,7 +49,8 @@ public record TransferReport(
         boolean directory,
         boolean growing,
         boolean rollback,
-        @Nullable HookLine hook) {
+        @Nullable HookLine hook,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
     /**
      * Totals over all recipients, including those that joined late.
      *

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.deploy;
 
+import dev.banyan.server.cli.transfer.SavingsText;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
 import dev.banyan.overlay.release.core.VersionId;
@@ -171,6 +172,7 @@ final class DeploymentText {
                         + (generation.action().equals("rollback") ? " to " : " of ") + version(generation.version())
                         + " by " + generation.author() + " at " + generation.created()));
         rows.add(List.of("message", generation.message()));
+        SavingsText.of(report.savings()).ifPresent(text -> rows.add(List.of("transfer", text)));
         rows.add(List.of("where", generation.selector()));
         rows.add(List.of("waves", report.wave() == 0 ? "" : waves(report)));
         counts(report).forEach((state, count) -> {

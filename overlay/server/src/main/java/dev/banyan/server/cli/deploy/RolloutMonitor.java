@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.deploy;
 
+import dev.banyan.server.cli.transfer.SavingsText;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
@@ -98,6 +99,7 @@ public final class RolloutMonitor {
         }
         if (!json) {
             console.print(console.styled("fg(green)", DeploymentText.summary(report)));
+            SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
         }
     }
 

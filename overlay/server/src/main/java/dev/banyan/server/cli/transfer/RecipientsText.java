@@ -26,6 +26,7 @@ final class RecipientsText {
                 width,
                 2));
         CrossSiteText.of(found.crossSite()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
+        SavingsText.of(transfer.savings()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
         Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
         List<Member> members = new ArrayList<>(found.members());
         if (listing.shortens(members.size())) {

@@ -161,8 +161,10 @@ public final class TransferMonitor {
                 (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
-        if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX) {
+        if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX && !isPatched(report)) {
             console.note("banyan: no data was sent: the recipients already had this content");
+        } else {
+            SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
         }
         List<List<String>> rows = new ArrayList<>();
         report.missing().forEach(m -> rows.add(List.of(m.member(), m.outcome(), m.detail())));
@@ -176,6 +178,11 @@ public final class TransferMonitor {
         }
         listing.lines(rows, "see 'banyan transfers show " + report.id() + node.typed() + " --all'")
                 .forEach(missing -> console.print("  " + missing));
+    }
+
+    /** A patch travels in a transfer of its own. */
+    private static boolean isPatched(SendReport report) {
+        return report.savings() != null && report.savings().patchBytes() > 0;
     }
 
     private static boolean complete(SendReport report) {

@@ -22,6 +22,7 @@ final class TransferTable {
     static List<String> of(List<TransferReport> transfers, int width) {
         boolean whole = width == Integer.MAX_VALUE;
         boolean rejected = transfers.stream().anyMatch(t -> t.rejectedChunks() > 0);
+        boolean saved = transfers.stream().anyMatch(t -> savedBytes(t) > 0);
         Table table = new Table()
                 .text("id", 0)
                 .name("file")
@@ -34,6 +35,7 @@ final class TransferTable {
                 .figure("sent", 4)
                 .figure("limit", 6)
                 .figure("resumed", 7)
+                .figure("saved", 4)
                 .text("", 8);
         for (TransferReport t : transfers) {
             table.row(List.of(
@@ -48,10 +50,15 @@ final class TransferTable {
                     Format.bytes(t.bytesSent()),
                     t.limitBitsPerSecond() == 0 ? "-" : Format.bitRate(t.limitBitsPerSecond()),
                     Format.bytes(t.resumedBytes()),
+                    saved ? Format.bytes(savedBytes(t)) : "",
                     whole ? note(t) : ""));
         }
         List<String> lines = table.lines(width);
         return whole ? lines : withNotes(lines, transfers, width);
+    }
+
+    private static long savedBytes(TransferReport transfer) {
+        return transfer.savings() == null ? 0 : transfer.savings().totalBytes();
     }
 
     private static List<String> withNotes(List<String> table, List<TransferReport> transfers, int width) {

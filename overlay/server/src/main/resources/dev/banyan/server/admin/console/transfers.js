@@ -41,6 +41,19 @@ function done(transfer) {
         : [transfer.verifiedBytes, transfer.fileBytes];
 }
 
+/** What patches, reuse and compression have saved, and why no patch was used, as a list of phrases. */
+function saved({ savings }) {
+    if (!savings) return [];
+    const members = (count) => format.count(count, "member", "members");
+    const causes = Object.entries({ patches: savings.patchBytes, reuse: savings.reuseBytes, compression: savings.compressionBytes })
+        .filter(([, bytes]) => bytes > 0)
+        .map(([cause, bytes]) => `${format.bytes(bytes)} by ${cause}`);
+    const reasons = Object.entries(savings.notPatched).map(([reason, count]) => `no patch on ${members(count)}: ${reason}`);
+    if (!causes.length && !reasons.length) return [];
+    const unknown = savings.unreported ? [`no figures from ${members(savings.unreported)}`] : [];
+    return [`saved ${causes.join(", ") || "nothing"}`, ...reasons, ...unknown];
+}
+
 function bar(element, part, whole) {
     element.max = Math.max(1, whole);
     element.value = whole === 0 ? 1 : part;
@@ -136,7 +149,7 @@ export class TransfersView {
         state.className = `state${["PARTIAL", "FAILED"].includes(transfer.outcome) || hasFailedHook(transfer) ? " bad" : ""}`;
         const [about, members, orders] = more.children;
         const limit = transfer.limitBitsPerSecond ? `, at most ${format.bitRate(transfer.limitBitsPerSecond)} per node` : "";
-        say(about, `from ${transfer.source}${limit}${transfer.detail ? `: ${transfer.detail}` : ""}`);
+        say(about, [`from ${transfer.source}${limit}${transfer.detail ? `: ${transfer.detail}` : ""}`, ...saved(transfer)].join("; "));
         if (orders) orders.hidden = !isOwn(transfer) || !runs(transfer);
         if (!more.hidden) this.#updateMembers(members, this.#members.get(transfer.id));
     }

@@ -98,7 +98,7 @@ final class FakeBackend implements AdminBackend {
             null,
             null,
             null,
-            null);
+            null, null);
     static final TransferReport TRANSFER = new TransferReport(
             ID,
             "node-1",
@@ -120,7 +120,7 @@ final class FakeBackend implements AdminBackend {
             false,
             false,
             false,
-            null);
+            null, null);
     static final TransferMembers MEMBERS = new TransferMembers(
             TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)), null);
     static final JournalEntry ENTRY = new JournalEntry(
@@ -175,7 +175,7 @@ final class FakeBackend implements AdminBackend {
             new NodeStatus.TransferEnds(
                     new TreeMap<>(Map.of("COMPLETE", 4L, "FAILED", 0L)), new TreeMap<>(Map.of("FAILED", 1L))),
             new NodeStatus.Fetched(100, 2000, 30_000),
-            new NodeStatus.Progress(500, 3, 1.5, 900, 40, 1),
+            new NodeStatus.Progress(500, 3, 1.5, 900, 40, 1, Map.of("compression", 300L), Map.of("no previous version", 1L)),
             new NodeStatus.Resources(
                     List.of(new NodeStatus.Disk("received", "/srv/received", 70, 100)),
                     2,

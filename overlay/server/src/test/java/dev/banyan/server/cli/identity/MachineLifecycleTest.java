@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.identity;
 
+import java.util.Random;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -221,7 +222,9 @@ class MachineLifecycleTest {
         cluster.stop("ci");
         cluster.join(token, "thief").succeeds();
         cluster.at("issuer", "revoke", "thief").succeeds();
-        Path file = Files.writeString(root.resolve("data"), "0123456789".repeat(500_000));
+        byte[] incompressible = new byte[5_000_000];
+        new Random(1).nextBytes(incompressible);
+        Path file = Files.write(root.resolve("data"), incompressible);
         Transfer transfer = web.join("main")
                 .toCompletableFuture()
                 .join()

@@ -242,7 +242,7 @@ class SendCommandTest extends AdminCommandTest {
                 null,
                 rehearsal,
                 null,
-                null);
+                null, null);
     }
 
     @Test
@@ -379,7 +379,7 @@ class SendCommandTest extends AdminCommandTest {
                 hooks,
                 null,
                 null,
-                null);
+                null, null);
     }
 
     private static String json(SendReport report) {

@@ -99,6 +99,6 @@ class StallDetectorTest {
                 null,
                 null,
                 null,
-                null);
+                null, null);
     }
 }

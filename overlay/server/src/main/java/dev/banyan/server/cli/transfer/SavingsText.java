@@ -1,0 +1,39 @@
+package dev.banyan.server.cli.transfer;
+
+import java.util.Map;
+import dev.banyan.overlay.Savings;
+import java.util.stream.Collectors;
+import java.util.List;
+import java.util.Optional;
+import java.util.ArrayList;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
+import dev.banyan.server.cli.text.Format;
+/** Describes what compression, reuse and patches have saved. */
+public final class SavingsText {
+    private SavingsText() {}
+
+    /** Returns one line; empty if nothing was saved and no patch was considered. */
+    public static Optional<String> of(@Nullable Savings savings) {
+        if (savings == null || (savings.totalBytes() == 0 && savings.notPatched().isEmpty())) {
+            return Optional.empty();
+        }
+        String causes = Stream.of(
+                        Map.entry("patches", savings.patchBytes()),
+                        Map.entry("reuse", savings.reuseBytes()),
+                        Map.entry("compression", savings.compressionBytes()))
+                .filter(cause -> cause.getValue() > 0)
+                .map(cause -> Format.bytes(cause.getValue()) + " by " + cause.getKey())
+                .collect(Collectors.joining(", "));
+        List<String> parts = new ArrayList<>(List.of("saved " + (causes.isEmpty() ? "nothing" : causes)));
+        savings.notPatched().forEach((reason, count) -> parts.add("no patch on " + members(count) + ": " + reason));
+        if (savings.unreported() > 0) {
+            parts.add("no figures from " + members(savings.unreported()));
+        }
+        return Optional.of(String.join("; ", parts));
+    }
+
+    private static String members(int count) {
+        return Format.count(count, "member", "members");
+    }
+}

@@ -1,0 +1,28 @@
+package dev.banyan.overlay;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.Collections;
+/**
+ * The bytes that recipients did not have to receive, summed over the recipients. Each byte counts for one cause.
+ *
+ * @param compressionBytes saved because chunks arrived compressed
+ * @param reuseBytes found in a previous version or a partial copy
+ * @param patchBytes restored from a patch, less the size of the patch
+ * @param notPatched the number of recipients that used no patch, by reason; without those for which none was considered
+ * @param unreported the number of recipients whose savings are unknown, for example because they or a relay run an earlier release
+ */
+public record Savings(
+        long compressionBytes, long reuseBytes, long patchBytes, Map<String, Integer> notPatched, int unreported) {
+    /** Nothing was saved. */
+    public static final Savings NONE = new Savings(0, 0, 0, Map.of(), 0);
+
+    public Savings {
+        notPatched = Collections.unmodifiableMap(new TreeMap<>(notPatched));
+    }
+
+    /** Returns the bytes saved for all causes. */
+    public long totalBytes() {
+        return compressionBytes + reuseBytes + patchBytes;
+    }
+}

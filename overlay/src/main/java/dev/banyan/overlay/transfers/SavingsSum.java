@@ -1,0 +1,46 @@
+package dev.banyan.overlay.transfers;
+
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.Set;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import java.util.Collection;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+/** Sums the savings of recipients. */
+public final class SavingsSum {
+    /** Further reasons are counted together. */
+    private static final int REASONS_MAX = 16;
+
+    private SavingsSum() {}
+
+    /** Over the recipients that have the file. */
+    static Savings of(TransferHeader header, TransferOutcome outcome) {
+        if (!TransferEntry.hasContent(header)) {
+            return Savings.NONE;
+        }
+        return of(outcome.saved(), outcome.verifiedCount() - outcome.saved().size());
+    }
+
+    public static Savings of(Collection<SavedBytes> recipients, int unreported) {
+        Map<String, Integer> reasons = new TreeMap<>();
+        for (SavedBytes saved : recipients) {
+            String reason = saved.notPatched();
+            if (!reason.isEmpty()) {
+                reasons.merge(bounded(reason, reasons.keySet()), 1, Integer::sum);
+            }
+        }
+        return new Savings(
+                recipients.stream().mapToLong(SavedBytes::compression).sum(),
+                recipients.stream().mapToLong(SavedBytes::reuse).sum(),
+                recipients.stream().mapToLong(SavedBytes::patch).sum(),
+                reasons,
+                unreported);
+    }
+
+    /** The key under which to count a reason. */
+    static String bounded(String reason, Set<String> listed) {
+        return listed.size() < REASONS_MAX || listed.contains(reason) ? reason : "other reasons";
+    }
+}
