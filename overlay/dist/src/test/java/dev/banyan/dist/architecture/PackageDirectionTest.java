@@ -142,6 +142,7 @@ class PackageDirectionTest {
                         "tree.actor",
                         "tree.config"),
                 Part.of("overlay.bulk.delta"),
+                Part.of("overlay.bulk.patch"),
                 Part.of(
                         "overlay.bulk.disk",
                         "overlay.bulk.delta",

@@ -17,7 +17,6 @@ final class BitReader {
     private final PatchInput input;
     private final long sizeBytes;
     private long start;
-    private int filledBytes;
     private int limit;
 
     BitReader(PatchInput input, int bufferBytes) {
@@ -57,7 +56,7 @@ final class BitReader {
         if (start >= sizeBytes) {
             throw new DeflateException("truncated");
         }
-        filledBytes = (int) Math.min(buffer.length - SLACK_BYTES, sizeBytes - start);
+        int filledBytes = (int) Math.min(buffer.length - SLACK_BYTES, sizeBytes - start);
         input.read(start, buffer, 0, filledBytes);
         limit = 8 * (start + filledBytes == sizeBytes ? filledBytes : filledBytes - 8);
     }

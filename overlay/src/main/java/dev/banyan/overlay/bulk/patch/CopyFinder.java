@@ -15,7 +15,6 @@ final class CopyFinder {
         void add(int insertFrom, int at, int length, long sourcePosition, long move) throws IOException;
     }
 
-    private static final int CONTINUED_BYTES_MIN = 6;
     private static final int FIELD_BYTES = 8;
 
     /** A shorter window, such as a gzip header, does not justify building the index. */
@@ -47,7 +46,7 @@ final class CopyFinder {
         for (int at = 0; at < end; ) {
             long from = origin + at;
             int length = commonLength(from, window, at, end);
-            if (length < CONTINUED_BYTES_MIN) {
+            if (length < PatchFormat.COPY_BYTES_MIN) {
                 from = index != null && at + HashIndex.KEY_BYTES <= end ? index.find(window, at) : -1;
                 length = commonLength(from, window, at, end);
                 if (length < HashIndex.KEY_BYTES || continuesAfterField(window, at, length)) {

@@ -24,6 +24,10 @@ final class PageCache implements PatchInput {
     private @Nullable ScratchFile spill;
     private long scatteredReadCount;
     private long runEnd;
+
+    /** Bytes used since the last miss. Read-ahead must be earned, or tiny copies could each cost a whole run. */
+    private long usedBytes;
+
     private int runBytes = SCATTERED_RUN_BYTES;
 
     /** Creates a cache; {@code spill} is null if {@code input} is itself a temporary file. */
@@ -45,6 +49,7 @@ final class PageCache implements PatchInput {
             int offset = locate(position + done);
             int count = Math.min(length - done, restOfPage(offset));
             System.arraycopy(data, offset, into, from + done, count);
+            usedBytes += count;
             done += count;
         }
     }
@@ -63,8 +68,10 @@ final class PageCache implements PatchInput {
             int count = Math.min(length - done, restOfPage(offset));
             int equal = Arrays.mismatch(data, offset, offset + count, other, from + done, from + done + count);
             if (equal >= 0) {
+                usedBytes += equal;
                 return done + equal;
             }
+            usedBytes += count;
             done += count;
         }
         return length;
@@ -94,7 +101,7 @@ final class PageCache implements PatchInput {
     private void load(long position) throws IOException {
         int unit = spill == null ? PAGE_BYTES : SCATTERED_RUN_BYTES;
         long start = position & -unit;
-        if (start == runEnd) {
+        if (start == runEnd && usedBytes >= runBytes / 8) {
             runBytes = Math.min(RUN_BYTES_MAX, 2 * runBytes);
         } else {
             runBytes = unit;
@@ -109,6 +116,7 @@ final class PageCache implements PatchInput {
             tags[(offset + done) >>> PAGE_BITS] = ((start + done) >>> PAGE_BITS) + 1;
         }
         runEnd = start + count;
+        usedBytes = 0;
     }
 
     private void moveTo(ScratchFile file) throws IOException {

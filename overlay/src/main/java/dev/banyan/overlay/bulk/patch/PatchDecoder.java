@@ -134,8 +134,8 @@ public final class PatchDecoder {
     }
 
     private int copy(Source source, int at, int room) throws IOException {
-        int stated = (int) patch.number(PatchFormat.COPIES, 0, room);
-        int length = stated == 0 ? room : stated;
+        long stated = patch.number(PatchFormat.COPIES);
+        int length = (int) ColumnReader.within(stated == 0 ? room : stated, PatchFormat.COPY_BYTES_MIN, room);
         long move = patch.number(PatchFormat.MOVES);
         if ((move & 1) != 0) {
             tokeniseSpans();

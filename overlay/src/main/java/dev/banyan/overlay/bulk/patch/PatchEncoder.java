@@ -3,7 +3,7 @@ package dev.banyan.overlay.bulk.patch;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** Computes the patch from which {@link PatchDecoder} restores a target. The same inputs give the same pieces. */
+/** Computes the patch from which {@link PatchDecoder} restores a target. */
 public final class PatchEncoder {
     private static final int SOURCE_CACHE_BYTES_MAX = 4 << 20;
     private static final int TARGET_CACHE_BYTES_MAX = 1 << 20;

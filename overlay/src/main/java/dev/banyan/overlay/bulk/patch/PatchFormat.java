@@ -31,6 +31,7 @@ final class PatchFormat {
     /** No insertion or copy crosses a multiple of this offset in its piece. */
     static final int WINDOW_BYTES = 1 << 18;
 
+    static final int COPY_BYTES_MIN = 6;
     static final int BLOCK_HEADER_BYTES_MAX = 320;
 
     /** Starts a match token, unless {@link #ESCAPED_LITERAL} follows. */
