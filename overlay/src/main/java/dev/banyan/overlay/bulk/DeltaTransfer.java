@@ -21,9 +21,6 @@ import org.slf4j.LoggerFactory;
 final class DeltaTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(DeltaTransfer.class);
 
-    /** A smaller file has come sooner than its pages and what is found by them. */
-    private static final long FILE_BYTES_MIN = 1 << 20;
-
     /** From this size on a sample of chunks is looked for first: a source may need ten seconds for the digests of so much. */
     private static final long SAMPLE_FROM_BYTES = 4L << 30;
     /** Pages of which the sample is made. */
@@ -80,7 +77,7 @@ final class DeltaTransfer {
      * @return whether it begins
      */
     boolean begin(boolean isAlike) {
-        if (!header.supportsDelta() || header.fileBytes() < FILE_BYTES_MIN || stage != Stage.IDLE || stopped) {
+        if (!header.supportsDelta() || !header.isWorthReusing() || stage != Stage.IDLE || stopped) {
             return false;
         }
         tellThatAllMayBeHere();

@@ -68,36 +68,24 @@ final class Recovery {
     private boolean copying;
     private Runnable afterCopy = () -> {};
     private final DeltaTransfer reuse;
-    /** Something had the name when this began. */
-    private boolean replaces;
+    private final PatchRestore patch;
+private boolean hasPrevious;
 
     /** @param lacks whether the core waits for a chunk that has not come yet */
-    Recovery(
-            TransferHeader header,
-            TransferFile file,
-            DiskQueue disk,
-            Pages pages,
-            TransferMeter meter,
-            IntPredicate lacks,
-            Consumer<TransferCore.Call> calls) {
-        this.header = header;
-        this.file = file;
-        this.disk = disk;
-        this.pages = pages;
-        this.meter = meter;
-        this.lacks = lacks;
-        this.calls = calls;
-        this.reuse = new DeltaTransfer(
-                header,
-                file,
-                disk,
-                pages,
-                index -> lacks.test(index) && !right.get(index),
-                this::tellFound,
-                this::tell);
-    }
+    Recovery(PatchRestore.Wiring parts, TransferMeter meter, IntPredicate lacks) {
+this.header = parts.runner().header();
+this.file = parts.file();
+this.disk = parts.disk();
+this.pages = parts.pages();
+this.meter = meter;
+this.lacks = lacks;
+this.calls = parts.runner()::handle;
+IntPredicate isMissing = index -> lacks.test(index) && !right.get(index);
+this.reuse = new DeltaTransfer(header, file, disk, pages, isMissing, this::tellFound, this::tell);
+this.patch = new PatchRestore(parts, isMissing, this::tellFound, this::continueWithoutPatch);
+}
 
-    /** Begins; the core hears {@link TransferCore#recovered} or {@link TransferCore#storeFailed} in the end, unless this is cancelled. */
+/** Begins; the core hears {@link TransferCore#recovered} or {@link TransferCore#storeFailed} in the end, unless this is cancelled. */
     void begin() {
         disk.run(file::open, this::opened, this::failed);
     }
@@ -138,23 +126,23 @@ final class Recovery {
         if (release(page) && !checking) {
             checkNext();
         }
-        reuse.pageCame();
+        patch.pageCame();
+reuse.pageCame();
     }
 
     /** Looks at nothing more and tells nothing. */
     void cancel() {
-        cancelled = true;
-        reuse.cancel();
+        cancelled = true; abandon();
     }
 
     /** The file is given up: what may be here is of no use any more. */
-    void abandon() {
+    void abandon() { patch.cancel();
         reuse.cancel();
     }
 
     /** Does it when all that was found is in the file that is to be finished. */
     void whenInPlace(Runnable action) {
-        reuse.stop(() -> whenCopied(action));
+        patch.stop(() -> reuse.stop(() -> whenCopied(action)));
     }
 
     private void whenCopied(Runnable action) {
@@ -169,7 +157,7 @@ final class Recovery {
     }
 
     private void opened(IncomingFile receiving) {
-        replaces = receiving.replaces();
+        hasPrevious = receiving.hasPrevious();
         receiving.earlier().ifPresent(this::takeUp);
         receiving.existing().ifPresent(this::compare);
         tellWhatMayBeHere();
@@ -288,8 +276,11 @@ final class Recovery {
 
     /** @return whether the core was told that any chunk may be in it */
     private boolean reusePrevious() {
-        return replaces && reuse.begin(foundBytes > 0 || !right.isEmpty());
-    }
+        return patch.begin() || searchPrevious(); }
+
+private boolean searchPrevious() { return hasPrevious && reuse.begin(foundBytes > 0 || !right.isEmpty()); }
+
+private void continueWithoutPatch() { if (!searchPrevious()) { tellWhatMayBeHere(); } }
 
     private void copyNext() {
         copying = !cancelled;

@@ -29,7 +29,10 @@ public interface TransferListener {
         return ContentSink.NONE;
     }
 
-    /** Decides whether the received file may take its name; asked once, by the thread that creates the runner. */
+    /** Supplies the patch; asked once, by the thread that creates the runner. */
+default PatchSupplier patches() { return PatchSupplier.NONE; }
+
+/** Decides whether the received file may take its name; asked once, by the thread that creates the runner. */
     default CommitGuard admission() {
         return CommitGuard.ALWAYS;
     }

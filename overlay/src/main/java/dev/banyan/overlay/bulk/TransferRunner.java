@@ -156,7 +156,7 @@ public final class TransferRunner {
         sender = new ChunkSender(wiring, file, disk, memory, meter, this::handle);
         wake = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handle(TransferCore::tick));
         snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
-        recovery = new Recovery(core.header(), file, disk, pages, meter, core::lacks, this::handle);
+        recovery = new Recovery(new PatchRestore.Wiring(this, wiring, file, disk, pages, savings), meter, core::lacks);
         awaited = new AwaitedPages(pages, page -> handle((present, now) -> present.pageReady(now, page)));
         effects = new TransferEffectRunner(this, wiring, ports, file, disk, pages, intake, recovery, sender, awaited);
     }

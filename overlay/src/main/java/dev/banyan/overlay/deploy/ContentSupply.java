@@ -162,7 +162,7 @@ final class ContentSupply {
             if (version == null) {
                 return "";
             }
-            Transfer transfer = context.host().sender().supply(key, version, recipients);
+            Transfer transfer = context.host().sender().supply(key, version, versions.path(), recipients);
             sending.add(key);
             transfer.completion().whenComplete((result, failure) -> {
                 if (failure != null

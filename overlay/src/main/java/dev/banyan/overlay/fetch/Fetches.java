@@ -1,5 +1,8 @@
 package dev.banyan.overlay.fetch;
 
+import java.util.concurrent.Executor;
+import dev.banyan.overlay.transfers.PatchHandler;
+import dev.banyan.overlay.fetch.cache.DownloadHistory;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferRunner;
@@ -61,13 +64,15 @@ public final class Fetches implements FetchHandler {
     private final CacheLookups lookups = new CacheLookups();
     private final FetchRequests requests;
     private final Preloads preloads;
+private final PatchHandler.Offers patches;
     private final OutputFiles outputs = new OutputFiles(this::leftOutput);
     /** By the name of the cache entry; any thread may read it. */
     private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
     /** Cached content that is announced and whose transfer has not started. */
     private final Map<TransferId, CachedFile> serving = new HashMap<>();
 
-    public Fetches(TransferWiring wiring, Announcer announcer, FetchResources resources) {
+    public Fetches(TransferWiring wiring, Announcer announcer, FetchResources resources, PatchHandler.Offers patches) {
+this.patches = patches;
         this.wiring = wiring;
         this.group = wiring.group();
         this.resources = resources;
@@ -308,7 +313,38 @@ public final class Fetches implements FetchHandler {
                 new TransferKind.Fetched(fetch));
     }
 
-    // ---- what the core tracks
+    /** Offers patches for a transfer that this node is about to announce. Blocks. */
+private void offerPatches(TransferHeader header, long limitBitsPerSecond) {
+    if (!header.isWorthReusing()) { return; }
+    DownloadHistory history = store().history();
+    for (PendingFetch pending : pendingByName.values()) {
+        // A client reads a manifest, and requests its layers, while the manifest is still being synced.
+        if (pending.copy.isComplete() && pending.copy.isInUse() && history.isManifest(pending.copy.key())) {
+            try {
+                pending.copy.awaitCommit();
+            } catch (IOException e) {
+                LOG.debug("the manifest {} was not cached", pending.name, e);
+            }
+        }
+    }
+    patches.sharing(header, history.basesOf(FetchCore.keyOf(header), header.fileBytes()), limitBitsPerSecond);
+}
+
+/** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
+void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
+    Executor executor = header.isWorthReusing() ? resources.downloads() : Runnable::run;
+    try {
+        executor.execute(() -> {
+            try {
+                offerPatches(header, limitBitsPerSecond);
+            } finally { announce.run();
+            }
+        });
+    } catch (RejectedExecutionException e) { announce.run();
+    }
+}
+
+// ---- what the core tracks
 
     private PendingFetch addUnrequested(TransferHeader header) {
         String key = FetchCore.keyOf(header);
@@ -447,14 +483,11 @@ public final class Fetches implements FetchHandler {
             pending.copy.comesFrom(From.ORIGIN);
             pending.download = new Download(
                     header, content, resources, pending.copy.retries(), new DownloadListener(Fetches.this, header));
-            group.later(() -> {
-                if (core.isDownload(header) && preload != null) {
+            afterOffer(header, preload == null ? pending.limit : preload.limit(), () -> group.later(() -> { if (core.isDownload(header) && preload != null) {
                     pending.preload = null;
                     preloads.send(null, header, preload);
                 } else if (core.isDownload(header)) {
-                    wiring.tell((coordinator, now) -> coordinator.send(now, header, pending.limit, Optional.empty()));
-                }
-            });
+                    wiring.tell((coordinator, now) -> coordinator.send(now, header, pending.limit, Optional.empty())); } }));
         }
 
         @Override
@@ -509,7 +542,8 @@ public final class Fetches implements FetchHandler {
         }
         TransferHeader header =
                 header("cached content", file.sizeBytes(), RecipientSet.ALL, new OriginFetch(key, effect.grant()));
-        boolean accepted = group.later(() -> {
+        offerPatches(header, 0);
+boolean accepted = group.later(() -> {
             serving.put(header.id(), file);
             wiring.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
             wiring.tell((coordinator, now) -> coordinator.fetched(now, key));

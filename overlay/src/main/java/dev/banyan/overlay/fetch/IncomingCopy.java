@@ -49,7 +49,9 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         this.owner = owner;
     }
 
-    Retries retries() {
+    String key() { return key; }
+
+Retries retries() {
         return retries;
     }
 

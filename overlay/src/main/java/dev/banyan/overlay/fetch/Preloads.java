@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch;
 
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Transfer;
@@ -108,7 +109,10 @@ public final class Preloads {
             }
             try {
                 CachedFile file = openVerified(key);
-                afterOthers(key, () -> send(key, name, file, preload));
+                afterOthers(key, () -> {
+TransferHeader draft = fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
+fetches.afterOffer(draft, preload.limit(), () -> send(key, draft, file, preload));
+});
                 return true;
             } catch (StoreException e) {
                 if (attempt == ATTEMPTS_MAX) {
@@ -140,10 +144,11 @@ public final class Preloads {
         }
     }
 
-    private void send(String key, String name, CachedFile file, PendingFetch.Preload preload) {
+    /** @param draft the header, apart from its lease epoch */
+private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
         boolean accepted = group.later(() -> {
             OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
-            send(file, fetches.header(name, file.sizeBytes(), preload.recipients(), fetch), preload);
+            send(file, draft.as(draft.fileName(), new TransferKind.Fetched(fetch)), preload);
             wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
         });
         if (!accepted) {

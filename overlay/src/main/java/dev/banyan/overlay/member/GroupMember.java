@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.patch.Patches;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
@@ -195,13 +196,19 @@ public final class GroupMember implements Group {
             ControlChannel control,
             ControlSystem system) {
         GroupMember member = new GroupMember(name, host, services, sessions, control, system);
-        member.deployments.start(member.lifecycle.placed());
+        member.respondToPatchQueries();
+member.deployments.start(member.lifecycle.placed());
         member.lifecycle.start(system);
         member.durableTopics.start();
         return member;
     }
 
-    private RecipientResolver.Contact contact() {
+    private void respondToPatchQueries() {
+state.questions().respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
+state.questions().respondTo(Patches.REPEAT, query -> session().features().patches().repeat(query));
+}
+
+private RecipientResolver.Contact contact() {
         if (!awaitsContact) {
             return RecipientResolver.Contact.ESTABLISHED;
         }
@@ -222,7 +229,7 @@ public final class GroupMember implements Group {
                 history,
                 services.sources());
         SessionFeatures features = new SessionFeatures(
-                wiring, storage, releases, services.fetch(), new KnownMembers(), state.actions(links));
+                wiring, storage, releases, services.fetch(), new KnownMembers(), announcer -> new Patches(new Patches.Wiring(wiring, announcer, services.patches(), state.questions(), () -> sites.live()), storage::directory, services.fetch().store()), state.actions(links));
         features.applyUpLimit(() -> upLimitBitsPerSecond);
         return features;
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.patch.PatchResources;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.deploy.DeploymentRecords;
 import dev.banyan.overlay.fetch.FetchResources;
@@ -26,7 +27,7 @@ public record NodeServices(
         ReceivedFiles files,
         Hooks hooks,
         DiskPool disk,
-        FetchResources fetch,
+        FetchResources fetch, PatchResources patches,
         SourcePolicy sources,
         DeploymentRecords deployments,
         Optional<Path> stateDirectory) {}

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.patch.Patches;
+import java.util.function.Function;
+import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.Fetches;
 import dev.banyan.overlay.group.GroupFeatures;
@@ -18,19 +21,21 @@ public final class SessionFeatures implements GroupFeatures {
     private final GroupTransfers transfers;
     private final Lazy<FileSender> sender;
     private final Lazy<Fetches> fetches;
-    private final StateActions state;
+    private final Lazy<Patches> patches;
+private final StateActions state;
 
     SessionFeatures(
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
             FetchResources fetch,
-            FileSender.Members members,
+            FileSender.Members members, Function<Announcer, Patches> patchFactory,
             StateActions state) {
         this.wiring = wiring;
-        this.transfers = new GroupTransfers(wiring, storage, releases, this::fetches);
-        this.sender = new Lazy<>(() -> new FileSender(wiring, transfers, members, releases.stamps()));
-        this.fetches = new Lazy<>(() -> new Fetches(wiring, transfers, fetch));
+        this.transfers = new GroupTransfers(wiring, storage, releases, this::fetches, this::patches);
+this.patches = new Lazy<>(() -> patchFactory.apply(transfers));
+        this.sender = new Lazy<>(() -> new FileSender(wiring, transfers, members, releases.stamps(), patches.get().offers()));
+        this.fetches = new Lazy<>(() -> new Fetches(wiring, transfers, fetch, patches.get().offers()));
         this.state = state;
     }
 
@@ -48,7 +53,9 @@ public final class SessionFeatures implements GroupFeatures {
         return sender.get();
     }
 
-    Fetches fetches() {
+    Patches patches() { return patches.get(); }
+
+Fetches fetches() {
         return fetches.get();
     }
 

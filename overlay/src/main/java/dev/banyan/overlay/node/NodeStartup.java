@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node;
 
+import dev.banyan.overlay.patch.PatchResources;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.DiskPool;
@@ -140,8 +141,7 @@ final class NodeStartup {
                 new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
                 hooks,
                 disk,
-                origins,
-                new SourcePolicy(
+                origins, new PatchResources(settings.name(), settings.bulk().patch(), settings.send(), settings.stateDirectory()), new SourcePolicy(
                         settings.sources(),
                         settings.cluster(),
                         tls,

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.release;
 
+import java.nio.file.Path;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.release.core.RollbackPlan;
@@ -16,6 +17,10 @@ public interface ReleaseSender {
      */
     Transfer rollBack(String name, RollbackPlan plan, List<String> selection, SendOptions options, List<String> notes);
 
-    /** Sends a stored version to members that need it for a rollback or a deployment. It is not offered to others afterwards. */
-    Transfer supply(String fileName, SentDirectory version, List<String> members);
+    /**
+     * Sends a stored version to members that need it for a rollback or a deployment. It is not offered to others afterwards.
+     *
+     * @param name the path of the directory whose version it is
+     */
+    Transfer supply(String fileName, SentDirectory version, Path name, List<String> members);
 }

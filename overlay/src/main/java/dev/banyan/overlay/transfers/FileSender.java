@@ -77,10 +77,12 @@ public final class FileSender implements ReleaseSender {
     private final ReleaseStamps stamps;
     private final CompletableFuture<String> ended;
     private final Spool spool;
+private final PatchHandler.Offers patches;
     /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
     private final Set<String> sentNames = new LinkedHashSet<>();
 
-    public FileSender(TransferWiring wiring, Announcer announcer, Members members, ReleaseStamps stamps) {
+    public FileSender(TransferWiring wiring, Announcer announcer, Members members, ReleaseStamps stamps, PatchHandler.Offers patches) {
+this.patches = patches;
         this.wiring = wiring;
         this.settings = wiring.settings();
         this.announcer = announcer;
@@ -166,7 +168,7 @@ public final class FileSender implements ReleaseSender {
     }
 
     @Override
-    public Transfer supply(String fileName, SentDirectory version, List<String> to) {
+    public Transfer supply(String fileName, SentDirectory version, Path name, List<String> to) {
         requireMember(fileName, version.content());
         // The recipients probably have another version, so small chunks are worthwhile.
         isSentAgain(fileName, false);
@@ -185,6 +187,7 @@ public final class FileSender implements ReleaseSender {
         version.signature().ifPresent(signed -> transfer.presigned(signed.signature()));
         // Nobody else takes it, so it must not occupy a place among the transfers that are on offer.
         transfer.completion().thenRun(() -> transfer.cancel("finished"));
+patches.supplying(transfer.header(), version.content(), name);
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),
                 inline(version.content()),
@@ -313,7 +316,8 @@ public final class FileSender implements ReleaseSender {
     private OutgoingTransfer begin(TransferHeader header, SourceContent source, SendOptions options) {
         Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
-        return begin(new GroupTransfers.Sending(source, transfer), content, options);
+        patches.sending(header, source, options.limitBitsPerSecond());
+return begin(new GroupTransfers.Sending(source, transfer), content, options);
     }
 
     private OutgoingTransfer begin(GroupTransfers.Sending send, Optional<InlineContent> content, SendOptions options) {
@@ -440,7 +444,8 @@ public final class FileSender implements ReleaseSender {
         TransferId id = wiring.nextId();
         try {
             int stripes = stripes(source.sizeBytes(), recipients);
-            int preferred = isSentAgain(fileName, dryRun.isPresent())
+            boolean isAgain = isSentAgain(fileName, dryRun.isPresent()) || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
+int preferred = isAgain
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
                     : settings.preferredChunkBytes(source.sizeBytes(), stripes);
             int chunk = TransferHeader.chunkBytesFor(

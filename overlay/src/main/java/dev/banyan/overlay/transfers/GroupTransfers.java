@@ -1,5 +1,6 @@
 package dev.banyan.overlay.transfers;
 
+import dev.banyan.overlay.bulk.PatchSupplier;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.SourceCheck;
 import dev.banyan.overlay.bulk.TransferListener;
@@ -91,20 +92,22 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     private final ReceiveStorage storage;
     private final Releases releases;
     private final Supplier<? extends FetchHandler> fetches;
+private final Supplier<? extends PatchHandler> patches;
     private final Map<TransferId, Run> running = new HashMap<>();
     private final Map<TransferId, Sending> sending = new HashMap<>();
     private long runs;
+private boolean knowsOffers;
     /** Called when the last transfer has closed; null until {@link #close}. */
     private @Nullable Runnable afterLast;
 
     private String endReason = "";
 
-    /** @param fetches not called during construction, because the handler sends through this object */
+    /** The suppliers are not called during construction, because the handlers send through this object. */
     public GroupTransfers(
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            Supplier<? extends FetchHandler> fetches) {
+            Supplier<? extends FetchHandler> fetches, Supplier<? extends PatchHandler> patches) {
         this.wiring = wiring;
         this.self = wiring.self();
         this.group = wiring.group();
@@ -112,6 +115,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         this.storage = storage;
         this.releases = releases;
         this.fetches = fetches;
+this.patches = patches;
     }
 
     @Override
@@ -140,11 +144,13 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     @Override
     public void announced(TransferHeader header) {
         releases.stamps().observe(header.stamp().millis());
+if (!knowsOffers && header.isWorthReusing()) { patches.get().missedOffer(header); }
     }
 
     @Override
     public void offersKnown(boolean known) {
-        releases.stamps().knowsOffers(known);
+        knowsOffers = known;
+releases.stamps().knowsOffers(known);
     }
 
     // ---- bulk links
@@ -232,7 +238,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             history.traces().receives(header, effect.trace());
         }
         Sending send = sending.get(header.id());
-        KindHandler handler = KindHandlers.select(header, wiring, storage, releases, fetches.get());
+        KindHandler handler = KindHandlers.select(header, wiring, storage, releases, fetches.get(), patches.get());
         RunListener listener = new RunListener(header, ++runs, handler);
         TransferRunner runner = wiring.factory()
                 .start(
@@ -277,6 +283,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         LOG.warn("transfer {} refused: {}", effect.id(), effect.reason());
         if (!running.containsKey(effect.id())) {
             fetches.get().refused(effect.id(), effect.reason());
+patches.get().ended(effect.id());
         }
         Sending send = sending.get(effect.id());
         if (send != null && !running.containsKey(effect.id())) {
@@ -317,6 +324,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         resultsChanged(effect.id(), outcome);
         // Before the sender is notified, because it may query the status immediately.
         history.ended(effect.id(), effect.reason());
+patches.get().ended(effect.id());
         Sending send = sending.get(effect.id());
         if (send != null) {
             outcome.ifPresent(known -> send.transfer().ended(known, effect.reason()));
@@ -402,7 +410,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     /** Forwards the events of a runner from its event loop to the group's. */
     private final class RunListener implements TransferListener {
         private final KindHandler handler;
-        private final TransferId id;
+        private final TransferHeader header;
+private final TransferId id;
         private final long number;
         private final ContentSink sink;
         private final ReceiveCompletion completion;
@@ -415,7 +424,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
         RunListener(TransferHeader header, long number, KindHandler handler) {
             this.handler = handler;
-            this.id = header.id();
+            this.header = header;
+this.id = header.id();
             this.number = number;
             this.sink = handler.openSink(closed);
             this.completion = new ReceiveCompletion(storage, header, this::isAuthentic);
@@ -447,13 +457,17 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             return sink;
         }
 
-        private void pass(TransferCoordinator.Call call) {
+        @Override
+public PatchSupplier patches() { return patches.get().supplier(header); }
+
+private void pass(TransferCoordinator.Call call) {
             group.later(() -> wiring.tell(call));
         }
 
         @Override
         public void measured(AccessRate rate) {
             pass((coordinator, now) -> coordinator.measured(now, id, rate));
+group.later(() -> patches.get().measured(rate));
         }
 
         @Override
@@ -496,6 +510,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
                 history.stateChanged(id, state, completion.isUnchanged());
                 wiring.tell((coordinator, now) -> coordinator.localState(now, id, withSavings(completion.reported(state))));
                 handler.stateChanged(state);
+patches.get().stateChanged(header, state);
             });
         }
 

@@ -21,18 +21,20 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
     private final ReceiveStorage storage;
     private final Releases releases;
     private final FetchHandler fetches;
+private final PatchHandler patches;
 
     private KindHandlers(
             TransferHeader header,
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            FetchHandler fetches) {
+            FetchHandler fetches, PatchHandler patches) {
         this.header = header;
         this.wiring = wiring;
         this.storage = storage;
         this.releases = releases;
         this.fetches = fetches;
+this.patches = patches;
     }
 
     static KindHandler select(
@@ -40,10 +42,10 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            FetchHandler fetches) {
+            FetchHandler fetches, PatchHandler patches) {
         return header.isRelayedOnlyBy(wiring.self())
                 ? new RelayHandler(wiring.settings().spool())
-                : header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches));
+                : header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches, patches));
     }
 
     /** For an extra relay: it stores nothing under a name, runs no hook, and does not list the transfer. */
@@ -74,7 +76,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
 
     @Override
     public KindHandler fetched(TransferKind.Fetched kind) {
-        return new FetchedHandler();
+        return PatchHandler.carriesPatch(header) ? new PatchCarrier() : new FetchedHandler();
     }
 
     @Override
@@ -222,7 +224,18 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
         }
     }
 
-    /** Delegates to the cache. */
+    /** A patch is distributed like a download, but bypasses the cache. */
+private final class PatchCarrier implements KindHandler {
+@Override public TransferRunner createRunner(Start start) { return patches.receive(start.parts(), start.core()); }
+
+@Override public void record(boolean isSource) { wiring.history().started(header, isSource, Optional.empty()); }
+
+@Override public ContentSink openSink(CompletableFuture<Void> closed) { return patches.openSink(header); }
+
+@Override public boolean ended(CoordinatorEffect.End end) { return false; }
+}
+
+/** Delegates to the cache. */
     private final class FetchedHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {

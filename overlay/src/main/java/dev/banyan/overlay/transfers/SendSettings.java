@@ -13,8 +13,9 @@ import dev.banyan.tree.config.Section;
  * @param stripes maximum number of stripes
  * @param stripedBytesMin the smallest file that is sent in more than one stripe
  * @param fanOut maximum number of children in the group's tree
+ * @param retainedBytesMax disk space for the sent versions from which patches are made
  */
-public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, long stripedBytesMin, int fanOut) {
+public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, long stripedBytesMin, int fanOut, long retainedBytesMax) {
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
@@ -32,7 +33,8 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
                 bulk.intBetween(1, StripeSet.COUNT_MAX, "stripes", 4),
                 // Smaller files follow the group's tree, which needs no plan.
                 bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "striped-from", 1024 * 1024),
-                fanOut);
+                fanOut,
+bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "retain-sent", 4L << 30));
     }
 
     /**

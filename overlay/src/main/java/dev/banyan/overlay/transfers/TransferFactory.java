@@ -94,7 +94,10 @@ public final class TransferFactory {
         return runner;
     }
 
-    Pacer crossSiteLimit() {
+    /** The current {@code banyan.bulk.source-limit}; 0 for no limit. */
+public long sourceLimitBitsPerSecond() { return sourceLimit.rate(); }
+
+Pacer crossSiteLimit() {
         return crossSiteLimit;
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch;
 
+import dev.banyan.overlay.transfers.PatchHandler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -70,7 +71,7 @@ class FetchesTest {
                         Duration.ZERO,
                         OriginSettings.defaults().http()),
                 "a");
-        fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources);
+        fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources, PatchHandler.Offers.NONE);
     }
 
     @AfterEach

@@ -89,10 +89,10 @@ public abstract class Destination {
      */
     public abstract IncomingFile open(boolean keepsPartialCopies) throws StoreException;
 
-    /** Opens the version that is at the target now, as the basis of a delta transfer. The caller closes it. */
+    /** Opens the version that is at the target now, or under another version of its name, as the basis of a delta transfer. The caller closes it. */
     public Optional<SourceContent> previousVersion(Path target) throws IOException {
-        return Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
-                ? Optional.of(SourceFile.open(target, opener))
+        Path previous = previousPath(target);
+return Files.isRegularFile(previous, LinkOption.NOFOLLOW_LINKS) ? Optional.of(SourceFile.open(previous, opener))
                 : Optional.empty();
     }
 
@@ -170,12 +170,12 @@ public abstract class Destination {
 
         @Override
         public Optional<SourceContent> previousVersion(Path target) throws IOException {
-            return store.previous(store.nameOf(target, header));
+            return store.previous(previousPath(store.nameOf(target, header)));
         }
 
         @Override
         boolean hasPrevious(Path target) {
-            return Files.exists(store.nameOf(target, header), LinkOption.NOFOLLOW_LINKS);
+            return super.hasPrevious(store.nameOf(target, header));
         }
 
         @Override
@@ -223,6 +223,10 @@ public abstract class Destination {
 
     /** Whether there may be a {@link #previousVersion}. */
     boolean hasPrevious(Path target) {
-        return Files.exists(target, LinkOption.NOFOLLOW_LINKS);
-    }
+        return Files.exists(previousPath(target), LinkOption.NOFOLLOW_LINKS); }
+
+final Path previousPath(Path target) {
+return !header.supportsDelta() || !header.isWorthReusing() || Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+ ? target : VersionedName.siblings(target).stream().findFirst().orElse(target);
+}
 }

@@ -53,7 +53,9 @@ public final class IncomingFile implements ChunkFile {
     private final Optional<PartialCopy> earlier;
     private final Optional<ExistingFile> existing;
     /** There was a file of this very name at the beginning. */
-    private volatile boolean replaces;
+    private final boolean replaces;
+
+private volatile boolean hasPrevious;
 
     private volatile UnaryOperator<StoreException> explain = UnaryOperator.identity();
     private volatile boolean hasRoom;
@@ -84,6 +86,7 @@ public final class IncomingFile implements ChunkFile {
         this.earlier = earlier;
         this.existing = existing;
         this.replaces = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
+this.hasPrevious = replaces;
         // What need not be written needs no room.
         this.hasRoom = existing.isEmpty();
     }
@@ -204,7 +207,7 @@ public final class IncomingFile implements ChunkFile {
             // The size of piped input is only an upper bound.
             store.hasRoom |= header.bytesMin() == 0;
             store.explain = destination::explain;
-            store.replaces = destination.hasPrevious(target);
+            store.hasPrevious = destination.hasPrevious(target);
             return store;
         } catch (IOException e) {
             StoreException failure = destination.explain(StoreException.of("prepare", name.part(), e));
@@ -254,9 +257,8 @@ public final class IncomingFile implements ChunkFile {
         }
     }
 
-    /** Whether a file had the name when this began. */
-    public boolean replaces() {
-        return replaces;
+    /** Whether there may be a previous version to reuse. */
+public boolean hasPrevious() { return hasPrevious;
     }
 
     /** What is there from before; empty when there is nothing to go on with. */

@@ -46,6 +46,9 @@ public record TransferHeader(
     public static final int SUM_BYTES = 8;
 
     public static final int CHUNK_BYTES_MIN = 16 * 1024;
+
+    /** Smaller content arrives sooner than a previous version can be reused. */
+    public static final long REUSE_BYTES_MIN = 1 << 20;
     public static final int CHUNK_BYTES_MAX = 4 * 1024 * 1024;
 
     /** Most bytes of a file; beyond it a double could not count them exactly. */
@@ -254,7 +257,10 @@ public record TransferHeader(
                 && other.stamp().isAfter(stamp());
     }
 
-    /** Whether any member can join the transfer; see {@link Distribution#isOpen}. */
+    /** Whether the content is large enough for a delta transfer or a patch. */
+public boolean isWorthReusing() { return fileBytes >= REUSE_BYTES_MIN; }
+
+/** Whether any member can join the transfer; see {@link Distribution#isOpen}. */
     public boolean isOpen() {
         return kind.distribution().isOpen();
     }

@@ -72,6 +72,7 @@ public final class ContentCache {
 
     private final Path directory;
     private final CacheSpace space;
+private final DownloadHistory history;
     /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
     private final Object replacing = new Object();
 
@@ -79,6 +80,7 @@ public final class ContentCache {
     public ContentCache(Path directory, long bytesMax) {
         this.directory = directory;
         this.space = new CacheSpace(this, bytesMax);
+this.history = new DownloadHistory(this);
     }
 
     /** Holds complete and partial content. */
@@ -86,7 +88,10 @@ public final class ContentCache {
         return directory;
     }
 
-    /** Reserves room and evicts. */
+    /** Finds the earlier versions of content. */
+public DownloadHistory history() { return history; }
+
+/** Reserves room and evicts. */
     public CacheSpace space() {
         return space;
     }

@@ -1,0 +1,276 @@
+package dev.banyan.overlay.bulk;
+
+import java.util.stream.IntStream;
+import dev.banyan.overlay.bulk.transfer.Bitmap;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.Objects;
+import java.util.function.Consumer;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import org.jspecify.annotations.Nullable;
+import dev.banyan.overlay.link.pacing.Alarm;
+import java.util.Optional;
+import java.io.IOException;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import java.util.concurrent.CompletableFuture;
+import java.nio.channels.ClosedChannelException;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+import java.util.function.IntPredicate;
+import java.util.BitSet;
+import java.io.OutputStream;
+/**
+ * Restores the chunks of a transfer from a patch, and keeps neighbours from sending them meanwhile. Each chunk is verified against its digest page, so a wrong
+ * base or patch only leaves chunks missing. On the transfer's event loop, except where noted.
+ */
+final class PatchRestore {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchRestore.class);
+
+    /** Verified and written in one task of the disk pool, unless a chunk is larger. */
+    private static final int BATCH_BYTES = 1 << 20;
+
+    /** Well below the default of {@code compare-patience}. */
+    private static final long RENEWAL_NANOS = 500_000_000;
+
+    private enum Stage {
+        IDLE,
+        AWAITING_PATCH,
+        AWAITING_PAGES,
+        RESTORING,
+        OVER
+    }
+
+    /** The parts of the runner that a restoration uses. */
+    record Wiring(
+            TransferRunner runner, TransferRunner.Wiring node, TransferFile file, DiskQueue disk, Pages pages, TransferSavings savings) {}
+
+    private final Wiring wiring;
+    private final TransferHeader header;
+    private final PatchSupplier supplier;
+    private final IntPredicate lacks;
+    private final Consumer<BitSet> found;
+    private final Runnable fallBack;
+    private final Alarm renewal;
+    private final CompletableFuture<Void> over = new CompletableFuture<>();
+
+    private Stage stage = Stage.IDLE;
+    private PatchSupplier.@Nullable Patch patch;
+    private boolean restoredAny;
+    private boolean writing;
+    private Runnable afterWrite = () -> {};
+
+    /**
+     * @param found is told the chunks that have been stored
+     * @param fallBack runs if chunks are missing in the end; it must replace what the core holds back
+     */
+    PatchRestore(Wiring wiring, IntPredicate lacks, Consumer<BitSet> found, Runnable fallBack) {
+        this.wiring = wiring;
+        this.header = wiring.runner().header();
+        this.supplier = wiring.node().listener().patches();
+        this.lacks = lacks;
+        this.found = found;
+        this.fallBack = fallBack;
+        this.renewal = new Alarm(wiring.node().loop(), wiring.node().nanoClock(), this::holdBack);
+    }
+
+    /** Requests the patch on the first call. Returns whether chunks are being held back for it. */
+    boolean begin() {
+        if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(lacks)) {
+            Optional<String> none = supplier.request(new Progress());
+            none.ifPresent(wiring.savings()::notPatched);
+            stage = none.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
+            holdBack();
+        }
+        return stage != Stage.IDLE && stage != Stage.OVER;
+    }
+
+    /** The supplier bounds the wait for the patch, and the core's own patience bounds the wait for pages. */
+    private void holdBack() {
+        if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
+            wiring.runner().handle((core, now) -> core.mayHave(now, Bitmap.all(header.chunkCount())));
+            renewal.at(wiring.node().nanoClock().getAsLong() + RENEWAL_NANOS);
+        }
+    }
+
+    void pageCame() {
+        if (stage != Stage.AWAITING_PAGES || patch == null || !wiring.pages().areAllHeld()) {
+            return;
+        }
+        stage = Stage.RESTORING;
+        patch.restore(new Batches(wiring.pages().snapshot(), patch.sizeBytes()))
+                .whenComplete((done, failure) -> during(Stage.RESTORING, () -> whenWritten(() -> restored(failure))));
+        holdBack();
+    }
+
+    private void restored(@Nullable Throwable failure) {
+        if (stage != Stage.RESTORING) {
+            return;
+        }
+        int missing = lacking(0, header.chunkCount()).cardinality();
+        if (missing == 0) { cancel(); return; }
+LOG.info("the patch for {} left {} of {} chunks to receive{}", header.fileName(), missing, header.chunkCount(), failure == null ? "" : ": " + failure.getMessage());
+giveUp(failure == null ? "the previous version was modified" : "it could not be applied");
+}
+
+private void giveUp(String reason) { cancel(); wiring.savings().notPatched(reason); fallBack.run(); }
+
+/** Starts no further write. */
+    void cancel() {
+        stage = Stage.OVER;
+        renewal.cancel();
+        if (over.complete(null)) {
+            supplier.release();
+        }
+    }
+
+    /** Cancels, and runs the action when no write is in progress. */
+    void stop(Runnable action) {
+        cancel();
+        whenWritten(action);
+    }
+
+    private void whenWritten(Runnable action) {
+        if (writing) {
+            afterWrite = action;
+        } else {
+            action.run();
+        }
+    }
+
+    private BitSet lacking(int from, int to) {
+        BitSet lacking = new BitSet();
+        IntStream.range(from, to).filter(lacks).forEach(lacking::set);
+        return lacking;
+    }
+
+    /** Runs a task on the event loop, unless the stage has ended by then. Any thread. */
+    private void during(Stage required, Runnable task) {
+        wiring.runner().execute(() -> {
+            if (stage == required) {
+                task.run();
+            }
+        });
+    }
+
+    private final class Progress implements PatchSupplier.Listener {
+        @Override
+        public void expected() {
+            during(Stage.AWAITING_PATCH, () -> wiring.runner().handle((core, now) -> core.pagesWanted(now, header.pageCount())));
+        }
+
+        @Override
+        public void arrived(PatchSupplier.Patch arrived) {
+            during(Stage.AWAITING_PATCH, () -> {
+                patch = arrived;
+                stage = Stage.AWAITING_PAGES;
+                pageCame();
+            });
+        }
+
+        @Override
+        public void declined(String reason) {
+            during(Stage.AWAITING_PATCH, () -> giveUp(reason));
+        }
+    }
+
+    /** The decoder's thread fills one buffer while the disk pool stores the other. */
+    private final class Batches extends OutputStream {
+        private final Pages pages;
+        private final long patchBytes;
+        private byte[] filling = new byte[0];
+        private byte[] storing = new byte[0];
+        private int filledBytes;
+        private long position;
+        private CompletableFuture<Void> stored = CompletableFuture.completedFuture(null);
+
+        Batches(Pages pages, long patchBytes) {
+            this.pages = pages;
+            this.patchBytes = patchBytes;
+        }
+
+        @Override
+        public void write(int value) throws IOException {
+            write(new byte[] {(byte) value}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int from, int length) throws IOException {
+            Objects.checkFromIndexSize(position + filledBytes, length, header.fileBytes());
+            for (int done = 0; done < length; ) {
+                if (filling.length == 0) {
+                    filling = new byte[Math.max(1, BATCH_BYTES / header.chunkBytes()) * header.chunkBytes()];
+                }
+                int part = Math.min(length - done, filling.length - filledBytes);
+                System.arraycopy(bytes, from + done, filling, filledBytes, part);
+                done += part;
+                filledBytes += part;
+                if (filledBytes == filling.length || position + filledBytes == header.fileBytes()) {
+                    handOver();
+                }
+            }
+        }
+
+        private void handOver() throws IOException {
+            CompletableFuture.anyOf(stored, over).join();
+            if (over.isDone()) {
+                throw new ClosedChannelException();
+            }
+            ByteBuf batch = Unpooled.wrappedBuffer(filling, 0, filledBytes);
+            int first = (int) (position / header.chunkBytes());
+            CompletableFuture<Void> done = new CompletableFuture<>();
+            stored = done;
+            during(Stage.RESTORING, () -> submit(batch, first, done));
+            byte[] free = storing;
+            storing = filling;
+            filling = free;
+            position += filledBytes;
+            filledBytes = 0;
+        }
+
+        private void submit(ByteBuf batch, int first, CompletableFuture<Void> done) {
+            BitSet wanted = lacking(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
+            writing = true;
+            wiring.disk().run(
+                    () -> store(batch, first, wanted),
+                    chunks -> {
+                        if (stage == Stage.RESTORING && !chunks.isEmpty()) {
+                            report(chunks);
+                        }
+                        done.complete(null);
+                        written();
+                    },
+                    failure -> {
+                        done.completeExceptionally(failure);
+                        written();
+                    });
+        }
+
+        private void report(BitSet chunks) {
+            if (!restoredAny) {
+                restoredAny = true;
+                wiring.savings().patched(patchBytes);
+            }
+            found.accept(chunks);
+        }
+
+        private void written() {
+            writing = false;
+            Runnable next = afterWrite;
+            afterWrite = () -> {};
+            next.run();
+        }
+
+        /** On the disk pool. Returns the chunks that have their digests. */
+        private BitSet store(ByteBuf batch, int first, BitSet wanted) throws StoreException {
+            BitSet right = new BitSet();
+            for (int index : wanted.stream().toArray()) {
+                ByteBuf content = batch.slice((index - first) * header.chunkBytes(), header.chunkLength(index));
+                if (pages.isRight(index, content)) {
+                    wiring.file().storeContent(index, content, () -> pages.digests(header.pageOf(index)));
+                    right.set(index);
+                }
+            }
+            return right;
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package dev.banyan.overlay.bulk;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.io.OutputStream;
+/** Obtains the patch for one incoming transfer. Any thread; no method blocks. */
+public interface PatchSupplier {
+/** For a transfer of which nobody expects a patch. */
+PatchSupplier NONE = none("");
+
+
+    /** A patch together with its base. */
+    interface Patch {
+        long sizeBytes();
+
+        /** Writes the new version on another thread, where {@code target} may block. The bytes are not verified. */
+        CompletionStage<?> restore(OutputStream target);
+    }
+
+    /** The progress of a request. Called on any thread. */
+    interface Listener {
+        /** This node has a base, and waits for its patch. */
+        void expected();
+
+        void arrived(Patch patch);
+
+        /** No patch will arrive. The reason is for users. */
+        void declined(String reason);
+    }
+
+    /** Requests the patch, once. Returns why there is none, if that is already known; the listener is then not called. */
+    Optional<String> request(Listener listener);
+
+    /** The transfer no longer needs the patch. */
+    default void release() {}
+
+    /** Returns a supplier that declines. */
+    static PatchSupplier none(String reason) {
+        return listener -> Optional.of(reason);
+    }
+}

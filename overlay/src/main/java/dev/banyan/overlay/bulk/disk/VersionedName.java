@@ -1,0 +1,64 @@
+package dev.banyan.overlay.bulk.disk;
+
+import java.util.regex.Pattern;
+import java.util.List;
+import org.slf4j.Logger;
+import java.io.UncheckedIOException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import java.util.Comparator;
+import org.slf4j.LoggerFactory;
+/** Recognizes names that differ only in a version, such as {@code app-1.2.jar} and {@code app-1.3-SNAPSHOT.jar}. */
+public final class VersionedName {
+    private static final Logger LOG = LoggerFactory.getLogger(VersionedName.class);
+    private static final int SIBLINGS_MAX = 4;
+    private static final int ENTRIES_MAX = 100_000;
+
+    /** A plain number counts only before an archive's extension, because it usually numbers unrelated parts. */
+    private static final Pattern VERSION = Pattern.compile(
+            "\\d++(?:\\.\\d++){1,8}(?![a-f0-9]{6})|(?<![a-z0-9])(?:"
+                    + "v\\d++(?:\\.\\d++){0,8}|\\d{4}-\\d\\d-\\d\\d|g?(?=[a-f]*+\\d)[0-9a-f]{7,}+"
+                    + "|[1-9]\\d*+(?=\\.(?:[jwe]ar|tgz|tar\\.gz|zip)$))(?![a-z0-9])",
+            Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern QUALIFIED = Pattern.compile(
+            "\\*(?:[-+._~]?(?:\\*|snapshot|release|final|dirty|(?:rc|alpha|beta|dev|build|m)?\\d++)(?![a-z])){1,8}",
+            Pattern.CASE_INSENSITIVE);
+
+    private VersionedName() {}
+
+    /** Returns the name, or a URL's path, with an asterisk for each version. */
+    public static String family(String name) {
+        return QUALIFIED.matcher(VERSION.matcher(name).replaceAll("*")).replaceAll("*");
+    }
+
+    /** Returns the newest other entries of the target's directory that belong to its family, newest first. Blocks. */
+    public static List<Path> siblings(Path target) {
+        String name = String.valueOf(target.getFileName());
+        String family = family(name);
+        Path directory = target.getParent();
+        if (family.equals(name) || directory == null) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(directory)) {
+            return entries.limit(ENTRIES_MAX)
+                    .filter(entry -> !entry.equals(target) && family(String.valueOf(entry.getFileName())).equals(family))
+                    .map(entry -> new Dated(entry, entry.toFile().lastModified()))
+                    .sorted(Comparator.comparingLong(Dated::millis)
+                            // Reproducible builds give all versions the same time.
+                            .thenComparingInt(dated -> dated.path().toString().length())
+                            .thenComparing(Dated::path)
+                            .reversed())
+                    .limit(SIBLINGS_MAX)
+                    .map(Dated::path)
+                    .toList();
+        } catch (IOException | UncheckedIOException e) {
+            LOG.debug("cannot look for other versions of {}", target, e);
+            return List.of();
+        }
+    }
+
+    private record Dated(Path path, long millis) {}
+}

@@ -1,0 +1,44 @@
+package dev.banyan.overlay.patch;
+
+import java.nio.file.Path;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import java.io.IOException;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+/**
+ * A version that a patch may start from.
+ *
+ * @param id its cache key or its {@link #fingerprint}
+ * @param isNamesake whether it is stored under the very name of the new version
+ */
+record Base(String id, boolean isNamesake, Opener opener) {
+    private static final int SAMPLES = 16;
+    private static final int SAMPLE_BYTES = 4096;
+    private static final int DIGITS = 32;
+
+    /** Opens the content, which the caller closes. Blocks. */
+    @FunctionalInterface
+    interface Opener {
+        SourceContent open() throws IOException;
+    }
+
+    /** Reads a file without verifying it; what a patch restores is verified instead. */
+    static Opener file(Path path) {
+        return () -> SourceFile.open(path, FileOpener.SYSTEM);
+    }
+
+    /** Identifies content by its length and a few samples, in constant time. Confusing two versions costs only the chunks in which they differ. Blocks. */
+    static String fingerprint(SourceContent content) throws StoreException {
+        int length = (int) Math.min(SAMPLE_BYTES, content.sizeBytes());
+        byte[] samples = new byte[SAMPLES * length];
+        ByteBuf into = Unpooled.wrappedBuffer(samples).clear();
+        for (int sample = 0; sample < SAMPLES && length > 0; sample++) {
+            content.read((content.sizeBytes() - length) * sample / (SAMPLES - 1), length, into);
+        }
+        return content.sizeBytes() + "-" + Sha256.of(samples).substring(Sha256.PREFIX.length()).substring(0, DIGITS);
+    }
+}

@@ -1,0 +1,87 @@
+package dev.banyan.overlay.patch;
+
+import java.util.ArrayList;
+import java.nio.file.Path;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import java.nio.file.Files;
+import java.util.Comparator;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import dev.banyan.overlay.bulk.disk.VersionedName;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.release.store.StoredVersion;
+import dev.banyan.overlay.release.store.Versions;
+import java.util.function.Supplier;
+import java.nio.file.LinkOption;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import java.util.List;
+import java.util.Optional;
+import java.io.IOException;
+/** Finds the versions that this node has received or downloaded, best first. Unreadable ones are omitted. Blocking; any thread. */
+final class Bases {
+    private static final Logger LOG = LoggerFactory.getLogger(Bases.class);
+    private static final int VERSIONS_MAX = 6;
+
+    private final Supplier<Optional<Path>> receiveDirectory;
+    private final Optional<ContentCache> cache;
+
+    Bases(Supplier<Optional<Path>> receiveDirectory, Optional<ContentCache> cache) {
+        this.receiveDirectory = receiveDirectory;
+        this.cache = cache;
+    }
+
+    /** The versions of a name in the receive directory, followed by those of the names that differ only in a version. */
+    List<Base> received(String name) {
+        return receiveDirectory.get().map(directory -> at(directory.resolve(name))).orElse(List.of());
+    }
+
+    /** As {@link #received}, in any directory. */
+    static List<Base> at(Path target) {
+        List<Base> found = new ArrayList<>();
+        collect(target, true, found);
+        VersionedName.siblings(target).forEach(sibling -> collect(sibling, false, found));
+        return found;
+    }
+
+    private static void collect(Path path, boolean isNamesake, List<Base> found) {
+        if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+            identify(Base.file(path), isNamesake).ifPresent(found::add);
+            return;
+        }
+        try {
+            new Versions(path, FileOpener.SYSTEM).all().stream()
+                    .sorted(Comparator.comparingInt(StoredVersion::number).reversed())
+                    .limit(isNamesake ? VERSIONS_MAX : 1)
+                    .forEach(version -> identify(() -> version.openIgnoringTimes(FileOpener.SYSTEM), isNamesake).ifPresent(found::add));
+        } catch (IOException e) {
+            LOG.debug("cannot list the versions of {}", path, e);
+        }
+    }
+
+    private static Optional<Base> identify(Base.Opener opener, boolean isNamesake) {
+        try {
+            SourceContent content = opener.open();
+            try {
+                return Optional.of(new Base(Base.fingerprint(content), isNamesake, opener));
+            } finally {
+                content.close();
+            }
+        } catch (IOException e) {
+            LOG.debug("a version is unusable as a base", e);
+            return Optional.empty();
+        }
+    }
+
+    /** The cache entry of a key. It counts as used, so that the new version does not evict it. */
+    Optional<Base> cached(String key) {
+        return cache.flatMap(store -> store.find(key)).map(entry -> new Base(key, false, Base.file(entry.path())));
+    }
+
+    /** Whether a patch for a transfer could be of use here. */
+    boolean mayExist(TransferHeader header) {
+        return header.kind().cacheKey()
+                .map(key -> cache.filter(store -> !store.history().basesOf(key, header.fileBytes()).isEmpty()).isPresent())
+                .orElseGet(() -> !received(header.fileName()).isEmpty());
+    }
+}

@@ -1,0 +1,106 @@
+package dev.banyan.overlay.patch;
+
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import java.util.Optional;
+import java.io.IOException;
+import dev.banyan.overlay.bulk.patch.PatchDecoder;
+import dev.banyan.overlay.bulk.patch.PatchEncoder;
+import dev.banyan.overlay.bulk.patch.PatchInput;
+import io.netty.buffer.Unpooled;
+import io.netty.buffer.ByteBuf;
+import java.util.function.BooleanSupplier;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.io.BufferedOutputStream;
+import java.io.InputStream;
+import java.io.OutputStream;
+/** Runs the codec on the files of transfers, until it is cancelled. Blocking. */
+record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
+
+    /** The size above which a patch is not worth restoring. */
+    static long patchBytesMax(long targetBytes) {
+        return targetBytes / 2;
+    }
+
+    /** Returns the patch, which the caller closes; empty if it would be too large. */
+    Optional<SourceContent> encode(Base base, SourceContent target) throws IOException {
+        SourceContent earlier = base.opener().open();
+        try {
+            FileChannel file = resources.openScratch();
+            Optional<SourceContent> patch = Optional.empty();
+            try {
+                OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file));
+                if (PatchEncoder.encode(new Input(earlier, cancelled), new Input(target, cancelled), out, patchBytesMax(target.sizeBytes()), resources::openScratch)) {
+                    out.flush();
+                    patch = Optional.of(SourceFile.nameless(resources.scratch, file, file.size()));
+                }
+                return patch;
+            } finally {
+                if (patch.isEmpty()) {
+                    file.close();
+                }
+            }
+        } finally { earlier.close(); }
+    }
+
+    void decode(Base base, VerifiedFile patch, long targetBytes, OutputStream target) throws IOException {
+        SourceContent earlier = base.opener().open();
+        try {
+            PatchDecoder.decode(new Input(earlier, cancelled), new Chunks(patch), targetBytes, target, resources::openScratch);
+        } finally {
+            earlier.close();
+        }
+    }
+
+    private record Input(SourceContent content, BooleanSupplier cancelled) implements PatchInput {
+        @Override
+        public long sizeBytes() {
+            return content.sizeBytes();
+        }
+
+        @Override
+        public void read(long position, byte[] into, int from, int length) throws IOException {
+            if (cancelled.getAsBoolean()) {
+                throw new IOException("the transfer has ended");
+            }
+            content.read(position, length, Unpooled.wrappedBuffer(into, from, length).clear());
+        }
+    }
+
+    /** Reads whole chunks, so that each is verified once. */
+    private static final class Chunks extends InputStream {
+        private final VerifiedFile file;
+        private final ByteBuf chunk;
+        private long position;
+
+        Chunks(VerifiedFile file) {
+            this.file = file;
+            this.chunk = Unpooled.wrappedBuffer(new byte[file.chunkBytes()]).clear();
+        }
+
+        private boolean fill() throws IOException {
+            if (!chunk.isReadable() && position < file.sizeBytes()) {
+                file.read(position, (int) Math.min(file.chunkBytes(), file.sizeBytes() - position), chunk.clear());
+                position += chunk.readableBytes();
+            }
+            return chunk.isReadable();
+        }
+
+        @Override
+        public int read() throws IOException {
+            return fill() ? chunk.readUnsignedByte() : -1;
+        }
+
+        @Override
+        public int read(byte[] into, int from, int length) throws IOException {
+            if (length > 0 && !fill()) {
+                return -1;
+            }
+            int count = Math.min(length, chunk.readableBytes());
+            chunk.readBytes(into, from, count);
+            return count;
+        }
+    }
+}

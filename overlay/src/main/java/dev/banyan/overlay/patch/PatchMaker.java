@@ -1,0 +1,243 @@
+package dev.banyan.overlay.patch;
+
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import java.util.Map;
+import java.util.stream.Stream;
+import dev.banyan.overlay.transfers.GroupTransfers;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import java.time.Duration;
+import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import org.slf4j.LoggerFactory;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.transfers.OutgoingTransfer;
+import org.slf4j.Logger;
+import java.util.LinkedHashMap;
+import dev.banyan.overlay.transfers.PatchHandler;
+import java.util.Set;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import java.util.concurrent.ConcurrentHashMap;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.transfers.TransferWiring;
+import java.util.List;
+import java.util.Optional;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.transfers.SendSettings;
+import java.io.IOException;
+import java.util.HashSet;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import java.util.concurrent.CompletableFuture;
+import dev.banyan.overlay.state.core.Value;
+/** The source's side: sends its offers, and makes and sends each patch that a member wants. On the group's event loop, except where noted. */
+final class PatchMaker {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchMaker.class);
+    private static final int JOBS_MAX = 512;
+private static final int NAME_CHARS_MAX = 50;
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
+
+    /** Members that join together share one repetition of an offer. */
+    private static final Duration GATHER = Duration.ofMillis(200);
+
+    /** One transfer of this node. */
+    static final class Job {
+        private final TransferHeader header;
+        private final List<Base> bases;
+        private final Optional<SourceContent> content;
+        private final long limitBitsPerSecond;
+        /** Completes when this node has the whole new version. */
+        final CompletableFuture<Void> complete = new CompletableFuture<>();
+        /** The keys of the patches that members have chosen. */
+        private final Set<String> wanted = new HashSet<>();
+
+        private Offer offer;
+        private int makingCount;
+        private boolean repeats;
+        private volatile boolean over;
+
+        /** @param content empty if the new version is a cache entry */
+        Job(TransferHeader header, Offer offer, List<Base> bases, Optional<SourceContent> content, long limitBitsPerSecond) {
+            this.header = header;
+            this.offer = offer;
+            this.bases = bases;
+            this.content = content;
+            this.limitBitsPerSecond = limitBitsPerSecond;
+        }
+    }
+
+    private final Patches.Wiring wiring;
+    private final GroupContext group;
+    private final Bases stored;
+    private final Map<TransferId, Job> jobs = new LinkedHashMap<>();
+    /** This node's transfers of patches, by key. The coordinator bounds their number. */
+    private final Map<String, TransferId> offered = new ConcurrentHashMap<>();
+
+    PatchMaker(Patches.Wiring wiring, Bases stored) {
+        this.wiring = wiring;
+        this.group = wiring.transfers().group();
+        this.stored = stored;
+    }
+
+    /** Sends the first offer. It precedes, on every tree link, an announcement that the caller submits afterwards. Any thread. */
+    void begin(Job job) {
+        Offer first = job.offer;
+        group.later(() -> {
+            jobs.put(job.header.id(), job);
+            if (jobs.size() > JOBS_MAX) {
+                ended(jobs.keySet().iterator().next());
+            }
+        });
+        send(job, first);
+    }
+
+    private void send(Job job, Offer offer) {
+        if (isOver(job)) {
+            return;
+        }
+        try {
+            wiring.queries().poll(Patches.OFFER, bytesMax -> offer.encode(), RESPONSE_TIMEOUT, Optional.empty(),
+                    response -> response.value().map(Value::bytes).filter(index -> index.length == 1)
+                            .ifPresent(index -> group.later(() -> chosen(job, response.member(), index[0]))));
+        } catch (OverlayException e) {
+            LOG.debug("cannot offer patches for {}", job.header.id(), e);
+        }
+    }
+
+    private boolean isOver(Job job) {
+        return job.over || group.ended().toCompletableFuture().isDone();
+    }
+
+    /** Repeats an offer for a member that has missed it. Returns whether there is one. */
+    boolean repeat(TransferId id) {
+        Job job = jobs.get(id);
+        if (job != null && !job.repeats) {
+            job.repeats = true;
+            group.later(GATHER, () -> {
+                job.repeats = false;
+                send(job, job.offer);
+            });
+        }
+        return job != null;
+    }
+
+    private void chosen(Job job, String member, int index) {
+        if (job.over || index < 0 || index >= job.bases.size() || !(job.header.isOpen() || job.header.recipients().include(member))) {
+            return;
+        }
+        String key = job.offer.choices().get(index).key();
+        if (!job.wanted.add(key) || offered.containsKey(key)) {
+            return;
+        }
+        if (job.makingCount++ == 0) {
+            scheduleHeartbeat(job);
+        }
+        var unused = job.complete
+                .thenCompose(ready -> PatchResources.run(wiring.resources().encoder, () -> encode(job, job.bases.get(index))))
+                .whenComplete((patch, failure) -> {
+                    if (failure != null) {
+                        group.later(() -> failed(job, key, failure));
+                    } else if (!group.later(() -> made(job, key, patch))) {
+                        patch.ifPresent(wiring.transfers().factory()::abandon);
+                    }
+                });
+    }
+
+    private void scheduleHeartbeat(Job job) {
+        group.later(Offer.HEARTBEAT, () -> {
+            if (job.makingCount > 0 && !isOver(job)) {
+                send(job, job.offer);
+                scheduleHeartbeat(job);
+            }
+        });
+    }
+
+    /** On the encoder's thread. */
+    private Optional<SourceContent> encode(Job job, Base base) throws IOException {
+        PatchFiles files = new PatchFiles(wiring.resources(), () -> isOver(job));
+        if (job.content.isPresent()) {
+            return files.encode(base, job.content.get());
+        }
+        SourceContent target = job.header.kind().cacheKey().flatMap(stored::cached)
+                .orElseThrow(() -> new IOException("it was evicted from the cache")).opener().open();
+        try {
+            return files.encode(base, target);
+        } finally {
+            target.close();
+        }
+    }
+
+    private void failed(Job job, String key, Throwable failure) {
+        job.makingCount--;
+        if (!isOver(job)) {
+            LOG.warn("sending {} without a patch: {}", job.header.fileName(), failure.getMessage());
+            refuse(job, key, "the source could not make it; see its log");
+        }
+    }
+
+    private void made(Job job, String key, Optional<SourceContent> patch) {
+        job.makingCount--;
+        if (patch.isEmpty()) {
+            refuse(job, key, "the versions differ too much");
+        } else if (job.over || offered.containsKey(key)) {
+            wiring.transfers().factory().abandon(patch.get());
+        } else {
+            announce(job, key, patch.get());
+        }
+    }
+
+    private void announce(Job job, String key, SourceContent patch) {
+        TransferWiring transfers = wiring.transfers();
+        SendSettings settings = transfers.settings();
+        long bytes = patch.sizeBytes();
+        int stripes = settings.stripesForSome(bytes, settings.stripes());
+        TransferHeader header = new TransferHeader(transfers.nextId(), transfers.self(),
+                "patch for " + UntrustedText.abbreviate(job.header.fileName(), NAME_CHARS_MAX), bytes, FileMetadata.UNKNOWN,
+                TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes, stripes)), stripes, RecipientSet.ALL,
+                new TransferKind.Fetched(new OriginFetch(key, group.core().nextGrant(key))));
+        LOG.info("made a patch of {} bytes for the {} bytes of {}", bytes, job.header.fileBytes(), job.header.fileName());
+        offered.put(key, header.id());
+        wiring.announcer().send(new GroupTransfers.Sending(patch, new OutgoingTransfer(header, transfers)), Optional.empty(), job.limitBitsPerSecond);
+        transfers.tell((coordinator, now) -> coordinator.fetched(now, key));
+    }
+
+    private void refuse(Job job, String key, String reason) {
+        job.offer = job.offer.refusing(key, reason);
+        send(job, job.offer);
+    }
+
+    /** This node's download is in its cache. */
+    void downloaded(TransferId id) {
+        Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.complete.complete(null));
+    }
+
+    /** Any transfer has ended. */
+    void ended(TransferId id) {
+        Job job = jobs.remove(id);
+        if (job != null) {
+            job.over = true;
+            if (!isReusable(job.header)) {
+                job.wanted.stream().flatMap(key -> Stream.ofNullable(offered.remove(key)))
+                        .forEach(patch -> wiring.transfers().tell((coordinator, now) -> coordinator.end(now, patch, "finished")));
+            }
+        }
+        offered.forEach((key, patch) -> {
+            if (patch.equals(id)) {
+                offered.remove(key);
+                jobs.values().stream().filter(other -> other.wanted.contains(key))
+                        .forEach(other -> refuse(other, key, "the source no longer offers it"));
+            }
+        });
+    }
+
+    /** Returns the key of the patch from a base. Any thread. */
+    static String keyOf(TransferHeader header, Base base) {
+        String target = isReusable(header) ? header.fileKey() : header.id().toString();
+        return PatchHandler.KEY_PREFIX + Sha256.hex(header.source() + " " + target + " " + base.id());
+    }
+
+    /** Whether the header identifies the content, so that later transfers of it can use the same patch. */
+    private static boolean isReusable(TransferHeader header) {
+        return header.isOpen() || header.kind().isRequestedCopy();
+    }
+}

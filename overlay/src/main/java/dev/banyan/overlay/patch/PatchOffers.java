@@ -1,0 +1,118 @@
+package dev.banyan.overlay.patch;
+
+import dev.banyan.overlay.bulk.PatchMode;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.ArrayList;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+import java.util.LinkedHashMap;
+import dev.banyan.overlay.transfers.PatchHandler;
+import java.util.stream.LongStream;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.transfers.TransferWiring;
+import java.util.List;
+import java.util.Optional;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.group.GroupHost;
+/** Finds the bases for a transfer that this node is about to announce. Any thread. */
+final class PatchOffers implements PatchHandler.Offers {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
+
+    private final PatchResources resources;
+    private final TransferWiring transfers;
+    private final Bases stored;
+    private final PatchMaker maker;
+
+    PatchOffers(Patches.Wiring wiring, Bases stored, PatchMaker maker) {
+        this.resources = wiring.resources();
+        this.transfers = wiring.transfers();
+        this.stored = stored;
+        this.maker = maker;
+    }
+
+    private List<Base> sent(String name) {
+        return resources.sent.map(versions -> versions.of(name)).orElse(List.of());
+    }
+
+    @Override
+    public boolean hasSent(String name) {
+        return !sent(name).isEmpty();
+    }
+
+    @Override
+    public void sending(TransferHeader header, SourceContent content, long limitBitsPerSecond) {
+        String name = header.fileName();
+        fingerprint(header, content).ifPresent(target -> {
+            List<Base> bases = new ArrayList<>(sent(name));
+            // Another node may have sent the last version.
+            List<Base> received = received(name, target);
+            bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
+            offer(new Subject(header, name, target, Optional.of(content)), bases.stream(), limitBitsPerSecond);
+            resources.sent.ifPresent(versions -> versions.retain(name, target, content));
+        });
+    }
+
+    private List<Base> received(String name, String target) {
+        return stored.received(name).stream().filter(base -> !base.id().equals(target)).toList();
+    }
+
+    @Override
+    public void supplying(TransferHeader header, SourceContent content, Path name) {
+        fingerprint(header, content).ifPresent(target -> offer(
+                new Subject(header, String.valueOf(name.getFileName()), target, Optional.of(content)),
+                Bases.at(name).stream().filter(base -> !base.id().equals(target)), 0));
+    }
+
+    @Override
+    public void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {
+        if (resources.mode != PatchMode.NEVER) {
+            offer(new Subject(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
+                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.cached(key).stream()), limitBitsPerSecond);
+        }
+    }
+
+    /** Empty if the transfer gets no patches. */
+    private Optional<String> fingerprint(TransferHeader header, SourceContent content) {
+        if (resources.mode == PatchMode.NEVER || !header.isWorthReusing() || !header.kind().sendsChunks()) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Base.fingerprint(content));
+        } catch (StoreException e) {
+            LOG.debug("cannot read {}; its transfer will report that", content.path(), e);
+            return Optional.empty();
+        }
+    }
+
+    /** The new version, with the fields of its {@link Offer}. */
+    private record Subject(TransferHeader header, String name, String target, Optional<SourceContent> content) {}
+
+    private void offer(Subject subject, Stream<Base> candidates, long limitBitsPerSecond) {
+        Map<String, Base> distinct = new LinkedHashMap<>();
+        candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
+        List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
+        if (bases.isEmpty()) {
+            return;
+        }
+        TransferHeader header = subject.header();
+        Offer offer = new Offer(header.id(), subject.name(), subject.target(), describeSelf(limitBitsPerSecond),
+                bases.stream().map(base -> new Offer.Choice(base.id(), PatchMaker.keyOf(header, base), "")).toList());
+        PatchMaker.Job job = new PatchMaker.Job(header, offer, bases, subject.content(), limitBitsPerSecond);
+        if (subject.content().isPresent() || stored.cached(subject.target()).isPresent()) {
+            job.complete.complete(null);
+        }
+        maker.begin(job);
+    }
+
+    private PatchPolicy.Source describeSelf(long transferLimit) {
+        GroupHost host = transfers.group().host();
+        // A node that only dials out has no address of its own.
+        boolean onLoopback = host.self().isDialable() && host.dataAddress().matches("(127\\.[0-9.]+|localhost|\\[[0:]+1\\]):[0-9]+");
+        long limit = LongStream.of(transferLimit, transfers.factory().sourceLimitBitsPerSecond(), host.links().upLimitBitsPerSecond())
+                .filter(rate -> rate > 0).min().orElse(0);
+        return new PatchPolicy.Source(resources.mode == PatchMode.ALWAYS, onLoopback, limit);
+    }
+}

@@ -1,0 +1,65 @@
+package dev.banyan.overlay.patch;
+
+import dev.banyan.overlay.bulk.PatchMode;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.time.Duration;
+/** Decides for a member whether a patch is worth its CPU time. No clock, no IO; not thread-safe. */
+final class PatchPolicy {
+static final String DISABLED = "banyan.bulk.patch is never";
+
+    /** About the rate at which a layer is diffed and then restored. */
+    static final long FAST_BITS_PER_SECOND = 400_000_000;
+
+    private static final long RATE_VALID_NANOS = Duration.ofDays(1).toNanos();
+
+    /**
+     * What the source tells of itself.
+     *
+     * @param always whether its {@code banyan.bulk.patch} is {@code always}
+     * @param onLoopback whether it is reachable only from its own machine
+     * @param limitBitsPerSecond the lowest limit on its sending; 0 if there is none
+     */
+    record Source(boolean always, boolean onLoopback, long limitBitsPerSecond) {}
+
+    private final PatchMode mode;
+    private OptionalLong lastFastNanos = OptionalLong.empty();
+
+    PatchPolicy(PatchMode mode) {
+        this.mode = mode;
+    }
+
+    /** This node has received at this rate. A low rate proves nothing, because the sender or a CPU may have been the limit. */
+    void measured(long nowNanos, long bitsPerSecond) {
+        if (bitsPerSecond >= FAST_BITS_PER_SECOND) {
+            lastFastNanos = OptionalLong.of(nowNanos);
+        }
+    }
+
+    /** Whether bytes count more than time. */
+    boolean isForced(Source source) {
+        return mode == PatchMode.ALWAYS || source.always();
+    }
+
+    /**
+     * Returns why this member declines patches from the source.
+     *
+     * @param downLimit this node's limit in bits per second; 0 if there is none
+     */
+    Optional<String> objection(long nowNanos, Source source, boolean crossesSites, long downLimit) {
+        if (mode == PatchMode.NEVER) {
+            return Optional.of(DISABLED);
+        }
+        if (isForced(source) || crossesSites || isSlow(source.limitBitsPerSecond()) || isSlow(downLimit)) {
+            return Optional.empty();
+        }
+        boolean isFast = lastFastNanos.isPresent() && nowNanos - lastFastNanos.getAsLong() < RATE_VALID_NANOS;
+        return isFast || source.onLoopback()
+                ? Optional.of("the link is faster than a patch (banyan.bulk.patch = auto)")
+                : Optional.empty();
+    }
+
+    private static boolean isSlow(long limit) {
+        return limit > 0 && limit < FAST_BITS_PER_SECOND;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.banyan.overlay.patch;
+
+import dev.banyan.overlay.bulk.PatchMode;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.Optional;
+import dev.banyan.overlay.transfers.SendSettings;
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.nio.file.StandardOpenOption;
+import java.nio.channels.FileChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.RejectedExecutionException;
+/** The threads and directories that the patches of all of a node's groups share. Threads exist only while there is work. Any thread. */
+public final class PatchResources {
+    private static final int TASKS_MAX = 256;
+    private static final int IDLE_SECONDS = 2;
+
+    final PatchMode mode;
+    /** Holds the unnamed files of patches and their intermediate data. */
+    final Path scratch;
+
+    final Optional<SentVersions> sent;
+    /** One thread each, which bounds the heap. They are never interrupted, because that would close the files of a transfer. */
+    final Executor encoder;
+
+    final Executor decoder;
+    final Executor finder;
+
+    /** Schedules the pruning of the retained versions. */
+    public PatchResources(String node, PatchMode mode, SendSettings settings, Optional<Path> stateDirectory) {
+        this.mode = mode;
+        this.scratch = settings.spool().directory().or(() -> stateDirectory).orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+        this.encoder = thread(node, "encoder");
+        this.decoder = thread(node, "decoder");
+        this.finder = thread(node, "finder");
+        Executor writer = thread(node, "writer");
+        Optional<Path> directory = stateDirectory.map(path -> path.resolve("sent"));
+        this.sent = directory.map(path -> new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer));
+        if (directory.filter(Files::isDirectory).isPresent()) {
+            writer.execute(sent.orElseThrow()::sweep);
+        }
+    }
+
+    private static Executor thread(String node, String role) {
+        return new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(TASKS_MAX),
+                new DefaultThreadFactory("banyan-" + node + "-patch-" + role, true));
+    }
+
+    /** Runs blocking work. The result also fails if too many tasks are waiting. */
+    static <T> CompletableFuture<T> run(Executor executor, Callable<T> work) {
+        CompletableFuture<T> result = new CompletableFuture<>();
+        try {
+            executor.execute(() -> {
+                try {
+                    result.complete(work.call());
+                } catch (Exception | OutOfMemoryError e) {
+                    result.completeExceptionally(e);
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            result.completeExceptionally(new IOException("more than " + TASKS_MAX + " patches are waiting", e));
+        }
+        return result;
+    }
+
+    /** Creates a file without a name, which therefore does not outlive the process. */
+    FileChannel openScratch() throws IOException {
+        return FileChannel.open(Files.createTempFile(scratch, ".banyan-", ".patch"), StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+    }
+}

@@ -1,0 +1,139 @@
+package dev.banyan.overlay.patch;
+
+import dev.banyan.overlay.bulk.PatchMode;
+import java.nio.file.Path;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.TransferCore;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import java.util.Map;
+import dev.banyan.overlay.bulk.TransferRunner;
+import dev.banyan.overlay.transfers.PatchHandler;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.bulk.PatchSupplier;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import java.util.Set;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.util.LinkedHashSet;
+import dev.banyan.overlay.bulk.ContentSink;
+import java.util.function.Supplier;
+import dev.banyan.overlay.transfers.TransferWiring;
+import java.util.Optional;
+import dev.banyan.overlay.state.QueryService;
+import java.util.concurrent.CompletableFuture;
+import java.nio.charset.StandardCharsets;
+import dev.banyan.overlay.transfers.Announcer;
+/** The patches of one session of a group. On the group's event loop, except where noted. */
+public final class Patches implements PatchHandler {
+    /** The query that carries an {@link Offer}. Earlier releases relay queries, so patches also reach the members behind them. */
+    public static final String OFFER = QueryService.RESERVED + "patch-offer";
+
+    /** The query that asks a source to repeat its offer. */
+    public static final String REPEAT = QueryService.RESERVED + "patch-repeat";
+
+    private static final int MISSED_MAX = 512;
+
+    /**
+     * The collaborators.
+     *
+     * @param sites the site of each member, by name
+     */
+    public record Wiring(TransferWiring transfers, Announcer announcer, PatchResources resources, QueryService queries, Supplier<? extends Map<String, String>> sites) {}
+
+    private final Wiring wiring;
+    private final PatchPolicy policy;
+    private final PatchMaker maker;
+    private final PatchOffers offers;
+    private final HeardOffers heard;
+    private final PatchReceiver receiver;
+    private final Set<TransferId> missed = new LinkedHashSet<>();
+
+    public Patches(Wiring wiring, Supplier<Optional<Path>> receiveDirectory, Optional<ContentCache> cache) {
+        Bases stored = new Bases(receiveDirectory, cache);
+        this.wiring = wiring;
+        this.policy = new PatchPolicy(wiring.resources().mode);
+        this.maker = new PatchMaker(wiring, stored);
+        this.offers = new PatchOffers(wiring, stored, maker);
+        this.heard = new HeardOffers(wiring, stored, policy);
+        this.receiver = new PatchReceiver(wiring, heard, stored, policy);
+    }
+
+    /** The source's side. Any thread. */
+    public Offers offers() {
+        return offers;
+    }
+
+    /** Responds to {@link #OFFER}. Throws {@link IllegalArgumentException} if the query is malformed. */
+    public CompletableFuture<byte[]> offered(byte[] query) {
+        Offer offer = Offer.decode(query);
+        if (offer.transfer().source().equals(wiring.transfers().self().name())) {
+            return CompletableFuture.completedFuture(new byte[0]);
+        }
+        return heard.add(offer).thenApply(decision -> {
+            wiring.transfers().group().later(receiver::advance);
+            return decision.base().isPresent() ? new byte[] {(byte) decision.index()} : new byte[0];
+        });
+    }
+
+    /** Responds to {@link #REPEAT}: with one byte if there is an offer. Throws {@link IllegalArgumentException} if the query is malformed. */
+    public CompletableFuture<byte[]> repeat(byte[] query) {
+        boolean exists = maker.repeat(TransferId.parse(new String(query, StandardCharsets.UTF_8)));
+        return CompletableFuture.completedFuture(new byte[exists ? 1 : 0]);
+    }
+
+    @Override
+    public void missedOffer(TransferHeader header) {
+        if (missed.add(header.id()) && missed.size() > MISSED_MAX) {
+            missed.remove(missed.iterator().next());
+        }
+    }
+
+    @Override
+    public PatchSupplier supplier(TransferHeader header) {
+        if (PatchHandler.carriesPatch(header) || header.isRelayedOnlyBy(wiring.transfers().self())) {
+            return PatchSupplier.NONE;
+        }
+        if (wiring.resources().mode == PatchMode.NEVER) {
+            return PatchSupplier.none(PatchPolicy.DISABLED);
+        }
+        if (!header.kind().announcesLength()) {
+            return PatchSupplier.none("piped input");
+        }
+        if (!header.isWorthReusing()) {
+            return PatchSupplier.NONE;
+        }
+        return heard.of(header.id()).isPresent() || missed.contains(header.id())
+                ? receiver.supplier(header)
+                : PatchSupplier.none(PatchReceiver.NO_OFFER);
+    }
+
+    @Override
+    public ContentSink openSink(TransferHeader header) {
+        return header.source().equals(wiring.transfers().self()) ? ContentSink.NONE : receiver.started(header);
+    }
+
+    @Override
+    public TransferRunner receive(TransferRunner.Wiring parts, TransferCore core) {
+        return core.header().fileBytes() > wiring.transfers().settings().spool().bytesMax()
+                ? TransferRunner.relay(parts, core, "it exceeds banyan.bulk.spool.limit")
+                : TransferRunner.spool(parts, core, wiring.resources().scratch);
+    }
+
+    @Override
+    public void measured(AccessRate rate) {
+        policy.measured(wiring.transfers().nowNanos(), rate.down());
+    }
+
+    @Override
+    public void stateChanged(TransferHeader header, MemberState state) {
+        receiver.stateChanged(header, state);
+        if (state instanceof MemberState.Verified) {
+            maker.downloaded(header.id());
+        }
+    }
+
+    @Override
+    public void ended(TransferId id) {
+        maker.ended(id);
+        receiver.ended(id);
+    }
+}
