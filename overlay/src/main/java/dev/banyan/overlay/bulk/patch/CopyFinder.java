@@ -25,6 +25,7 @@ final class CopyFinder {
 
     private final PageCache source;
     private final long sourceBytes;
+    private final int indexSlotsMax;
     private @Nullable HashIndex index;
 
     /** The source position that corresponds to the start of the window. */
@@ -32,7 +33,8 @@ final class CopyFinder {
 
     private long missCount;
 
-    CopyFinder(PageCache source) {
+    CopyFinder(PageCache source, int indexSlotsMax) {
+        this.indexSlotsMax = indexSlotsMax;
         this.source = source;
         sourceBytes = source.sizeBytes();
     }
@@ -40,7 +42,7 @@ final class CopyFinder {
     /** Reports the copies for the next window, and returns the index after the last. */
     int find(byte[] window, int end, Copies copies) throws IOException {
         if (index == null && end >= INDEXED_WINDOW_BYTES_MIN) {
-            index = new HashIndex(source);
+            index = new HashIndex(source, indexSlotsMax);
         }
         int done = 0;
         for (int at = 0; at < end; ) {
@@ -72,7 +74,7 @@ final class CopyFinder {
 
     /** Estimates from evenly spaced samples which share of a range can be copied. Call it before {@link #find}. */
     double sampleShare(PatchInput content, long from, long to) throws IOException {
-        int size = Words.powerOfTwo(16L * HashIndex.strideBytes(sourceBytes), SAMPLE_BYTES_MIN, PatchFormat.WINDOW_BYTES);
+        int size = Words.powerOfTwo(16L * HashIndex.strideBytes(sourceBytes, indexSlotsMax), SAMPLE_BYTES_MIN, PatchFormat.WINDOW_BYTES);
         byte[] sample = new byte[size];
         long[] copiedBytes = {0};
         long sampledBytes = 0;

@@ -7,7 +7,7 @@ final class HashIndex {
     static final int KEY_BYTES = 24;
 
     private static final int SLOT_BITS_MAX = 22;
-    private static final int SLOTS_MAX = 1 << SLOT_BITS_MAX;
+    static final int SLOTS_MAX = 1 << SLOT_BITS_MAX;
     private static final int STRIDE_BYTES_MIN = 8;
 
     /** Ten bits of the hash, then the number of the position plus one. */
@@ -15,10 +15,10 @@ final class HashIndex {
 
     private final int strideBytes;
 
-    HashIndex(PatchInput content) throws IOException {
+    HashIndex(PatchInput content, int slotsMax) throws IOException {
         long size = content.sizeBytes();
-        strideBytes = strideBytes(size);
-        slots = new int[Words.powerOfTwo(2 * size / strideBytes, 1, SLOTS_MAX)];
+        strideBytes = strideBytes(size, slotsMax);
+        slots = new int[Words.powerOfTwo(2 * size / strideBytes, 1, slotsMax)];
         int step = Math.max(1 << 14, strideBytes);
         byte[] buffer = new byte[(1 << 14) + KEY_BYTES - 1];
         for (long start = 0; start < size; start += step) {
@@ -29,8 +29,8 @@ final class HashIndex {
     }
 
     /** Returns the distance of the indexed positions, a power of two. */
-    static int strideBytes(long contentBytes) {
-        return Words.powerOfTwo(contentBytes / (SLOTS_MAX - 2) + 1, STRIDE_BYTES_MIN, 1 << 30);
+    static int strideBytes(long contentBytes, int slotsMax) {
+        return Words.powerOfTwo(contentBytes / (slotsMax - 2) + 1, STRIDE_BYTES_MIN, 1 << 30);
     }
 
     /** Returns a position that probably has the same {@link #KEY_BYTES}, or a negative number. */

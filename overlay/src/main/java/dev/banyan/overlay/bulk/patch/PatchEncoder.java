@@ -8,6 +8,10 @@ public final class PatchEncoder {
     private static final int SOURCE_CACHE_BYTES_MAX = 4 << 20;
     private static final int TARGET_CACHE_BYTES_MAX = 1 << 20;
 
+    // At most two indexes exist at a time, with four bytes per slot.
+    private static final int TOKEN_INDEX_SLOTS = HashIndex.SLOTS_MAX;
+    private static final int OTHER_INDEX_SLOTS = HashIndex.SLOTS_MAX / 2;
+
     /** Contents that have less in common are unrelated. */
     private static final double RELATED_SHARE_MIN = 0.1;
 
@@ -36,8 +40,8 @@ public final class PatchEncoder {
         targetBits = new BitReader(target, PatchFormat.BLOCK_HEADER_BYTES_MAX);
         unchangedBlocks = new UnchangedBlocks(base, target);
         spans = new BaseSpans(base, baseTokens, unchangedBlocks);
-        rawFinder = new CopyFinder(base);
-        tokenFinder = finderIn(baseTokens);
+        rawFinder = new CopyFinder(base, OTHER_INDEX_SLOTS);
+        tokenFinder = finderIn(baseTokens, TOKEN_INDEX_SLOTS);
     }
 
     /**
@@ -67,8 +71,8 @@ public final class PatchEncoder {
         }
     }
 
-    private static CopyFinder finderIn(ScratchFile tokens) {
-        return new CopyFinder(new PageCache(tokens, Math.min(tokens.sizeBytes(), SOURCE_CACHE_BYTES_MAX), null));
+    private static CopyFinder finderIn(ScratchFile tokens, int indexSlots) {
+        return new CopyFinder(new PageCache(tokens, Math.min(tokens.sizeBytes(), SOURCE_CACHE_BYTES_MAX), null), indexSlots);
     }
 
     /** Tokenises the members that need it, and estimates the share of the target's tokens that the base has. */
@@ -81,8 +85,8 @@ public final class PatchEncoder {
             return 0;
         }
         while (true) {
-            boolean omitted = spans.scan(unchanged, finderIn(blocks.tokens));
-            tokenFinder = finderIn(baseTokens);
+            boolean omitted = spans.scan(unchanged, finderIn(blocks.tokens, OTHER_INDEX_SLOTS));
+            tokenFinder = finderIn(baseTokens, TOKEN_INDEX_SLOTS);
             double share = tokenFinder.sampleShare(blocks.tokens, 0, blocks.tokens.sizeBytes());
             if (!omitted || share >= SUFFICIENT_SHARE || blocks.compressedBytes() < BaseSpans.PROBE_BYTES) {
                 return share;
