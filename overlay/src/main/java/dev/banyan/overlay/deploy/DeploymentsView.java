@@ -61,7 +61,7 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
 
     @Override
     public CompletionStage<Savings> savings(DeploymentStatus status) {
-        return Callbacks.handOver(saved.ask(status));
+        return result(() -> saved.ask(status).toCompletableFuture());
     }
 
     @Override

@@ -176,6 +176,22 @@ class BulkCodecTest {
                 .isPositive();
     }
 
+    @Test
+    void aCompressedChunkMustDeclareItsLengthAndBeSmaller() {
+        int type = BulkCodec.COMPRESSED_CHUNK;
+        assertThat(decode(type, number(0).writeInt(16_384).writeZero(9))).isEqualTo(new DecodedFrame.Chunk(0, 16_384, true));
+        assertMalformed(type, number(0).writeInt(Integer.MAX_VALUE).writeZero(9), "instead of 16384");
+        assertMalformed(type, number(0).writeInt(-1).writeZero(9), "instead of 16384");
+        assertMalformed(type, number(0).writeInt(16_384).writeZero(16_380), "is compressed to 16380");
+        assertMalformed(type, number(0).writeInt(16_384), "is compressed to 0");
+    }
+
+    @Test
+    void theHaveMapOfAnEarlierReleaseRulesOutCompression() {
+        assertThat(decode(BulkCodec.HAVE_MAP, number(0).writeInt(0)))
+                .isEqualTo(new DecodedFrame.Control(new BulkFrame.HaveMap(Bitmap.none(0), Bitmap.none(0)), CompressionSupport.NO));
+    }
+
     private DecodedFrame decode(int type, ByteBuf payload) {
         return codec.decode(new Frame(type, payload));
     }

@@ -61,7 +61,7 @@ class ClassPathTest {
             "netty-tcnative-classes",
             "netty-transport-native-epoll");
     private static final String[] WORKS = {
-        "acknowledged: 2", "heard: Message", "symbol=EUR", "directory: 1", "stream: 1"
+        "acknowledged: 2", "heard: Message", "symbol=EUR", "directory: 1", "stream: 1", "text: 1, compressed: false"
     };
 
     @TempDir
@@ -210,6 +210,7 @@ class ClassPathTest {
                 "-cp",
                 String.join(File.pathSeparator, classPath),
                 "-Dbanyan.name=probe",
+                "-Dbanyan.bulk.patch=always",
                 "-Dbanyan.state-directory=" + directory.resolve("state")));
         settings.forEach((key, value) -> command.add("-Dbanyan." + key + "=" + value));
         command.addAll(List.of(ClassPathProbe.class.getName(), sent.toString(), url));

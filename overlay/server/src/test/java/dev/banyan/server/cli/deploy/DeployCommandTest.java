@@ -96,6 +96,22 @@ class DeployCommandTest {
     }
 
     @Test
+    void aDeploymentReportsWhatItsMembersHaveSaved() throws IOException {
+        byte[] library = new byte[2_000_000];
+        new Random(3).nextBytes(library);
+        Path older = cluster.build("thrifty", "1");
+        Files.write(older.resolve("library"), library);
+        cluster.deploy(older).succeeds();
+        Path newer = cluster.build("thrifty", "2");
+        Files.write(newer.resolve("library"), library);
+
+        assertThat(cluster.deploy(newer).succeeds().err()).containsPattern("saved [0-9.]+ MB by (reuse|patches)");
+        JsonNode savings = cluster.status("thrifty").path("savings");
+        assertThat(savings.path("reuseBytes").asLong() + savings.path("patchBytes").asLong())
+                .isGreaterThan(3L * library.length);
+    }
+
+    @Test
     void aRollbackSkipsFailedAndRepeatedDeployments() throws IOException {
         cluster.deploy(cluster.build("api", "1")).succeeds();
         Path second = cluster.build("api", "2");
