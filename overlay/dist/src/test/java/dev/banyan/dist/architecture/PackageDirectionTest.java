@@ -189,6 +189,7 @@ class PackageDirectionTest {
                 Part.of("overlay.deploy.core", "overlay.text", "tree.protocol"),
                 Part.of(
                         "overlay.deploy",
+                        "overlay.transfers",
                         "overlay",
                         "overlay.buffer",
                         "overlay.bulk.disk",
@@ -574,6 +575,7 @@ class PackageDirectionTest {
                         "overlay.status"),
                 Part.of(
                         "server.cli.deploy",
+                        "server.cli.transfer",
                         "server.cli",
                         "server.cli.text",
                         "server.cli.client",
