@@ -36,16 +36,16 @@ public final class BanyanAutoConfiguration {
         return settings;
     }
 
-    @Bean
-    SubscriptionDrain banyanSubscriptionDrain(ConfigurableApplicationContext context) {
-        return new SubscriptionDrain(context);
-    }
-
     /** These beans are never lazy, because a node receives and relays even if no bean refers to it. */
     @Configuration(proxyBeanMethods = false)
     @Conditional(Switches.Enabled.class)
     @ConditionalOnMissingBean(Overlay.class)
     static class Node {
+        @Bean
+        SubscriptionDrain banyanSubscriptionDrain(ConfigurableApplicationContext context) {
+            return new SubscriptionDrain(context);
+        }
+
         /** Destroy methods run after the web server and all other lifecycle beans have stopped, dependents first. */
         @Bean(destroyMethod = "close")
         @Lazy(false)

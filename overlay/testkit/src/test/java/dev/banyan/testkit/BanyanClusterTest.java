@@ -246,18 +246,19 @@ class BanyanClusterTest {
     @Test
     @Tag("long")
     void aDurableTopicSurvivesAKill() {
-        try (BanyanCluster cluster = cluster("a")
-                .withSettings((name, settings) -> settings.with("banyan.topic.durable", List.of("orders")))
+        try (BanyanCluster cluster = cluster("a", "b")
+                .withSettings((name, settings) ->
+                        name.equals("b") ? settings.with("banyan.topic.durable", List.of("orders")) : settings)
                 .start()) {
-            cluster.group("a")
+            cluster.group("b")
                     .topic("orders", TopicCodec.text())
                     .blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1))
                     .publishAndWait("kept");
-            cluster.kill("a");
-            cluster.start("a");
+            cluster.kill("b");
+            cluster.start("b");
 
             CompletableFuture<String> last = new CompletableFuture<>();
-            cluster.group("a")
+            cluster.group("b")
                     .topic("orders", TopicCodec.text())
                     .onMessage(ListenOptions.last(), message -> last.complete(message.value()));
 
