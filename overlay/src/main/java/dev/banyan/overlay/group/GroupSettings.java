@@ -89,7 +89,7 @@ public record GroupSettings(
                 SiteSettings.from(banyan),
                 live.duration("leave-timeout"),
                 bulk.optionalPath("receive-directory"),
-                banyan.intBetween(1, 1_000_000, "event-buffer", 1024),
+                banyan.intBetween(1, 1_000_000, "event-buffer"),
                 banyan.intBetween(1, 1_000_000, "journal-size", 500),
                 banyan.intBetween(0, 100_000, "slow-names", 100),
                 // One and a half times the interval in which Pekko gossips of new actors. Longer avoids a needless

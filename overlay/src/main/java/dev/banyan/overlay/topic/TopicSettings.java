@@ -60,7 +60,7 @@ public record TopicSettings(
                 (int) topic.bytesBetween(4 * KIB, GIB, "publish-buffer"),
                 // Larger: fewer wake-ups of the event loop.
                 (int) topic.bytesBetween(KIB, MIB, "batch", 64 * KIB),
-                topic.durationBetween(Duration.ZERO, GATHER_MAX, "gather", Duration.ofMillis(1)),
+                topic.durationBetween(Duration.ZERO, GATHER_MAX, "gather"),
                 topic.positiveDuration("receipt-timeout", Duration.ofSeconds(30)),
                 (int) topic.bytesBetween(4 * KIB, GIB, "subscriber-buffer"),
                 Math.max(1, live.slowProgressBytes() / GRANTS_PER_GRACE),

@@ -71,7 +71,7 @@ public record CoordinatorSettings(
                 bulk.duration("keep"),
                 bulk.duration("orphan-keep", Duration.ofMinutes(1)),
                 returnedKeep,
-                bulk.duration("lost-patience", Duration.ofSeconds(10)),
+                bulk.duration("lost-patience"),
                 bulk.positiveDuration("result-interval", Duration.ofMillis(200)),
                 progressInterval,
                 bulk.intBetween(1, 1000, "results-per-message", 200),
