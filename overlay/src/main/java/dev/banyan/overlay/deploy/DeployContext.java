@@ -20,6 +20,10 @@ record DeployContext(
         ReceiveStorage storage,
         Optional<Path> ownStore,
         DeployThread thread) {
+    DeployContext on(DeployThread other) {
+        return new DeployContext(host, records, storage, ownStore, other);
+    }
+
     String self() {
         return host.self().name();
     }
@@ -37,9 +41,13 @@ record DeployContext(
         return directory().map(directory -> new DeployedName(storage.directories(), directory, name));
     }
 
-    /** By environment. */
+    ImageRecords.View images() {
+        return records.images().view(host.group());
+    }
+
+    /** By environment or, for a repository of pushed images, by version. */
     SortedMap<String, Ledger> trusted(String name) {
-        return records.trusted(host.group(), name);
+        return ImageVersions.isName(name) ? records.images().ledgers(host.group(), name) : records.trusted(host.group(), name);
     }
 
     Ledger trusted(DeploymentKey key) {

@@ -152,7 +152,7 @@ final class DeployMessages {
         return UntrustedText.abbreviate(in.text(), DETAIL_CHARS_MAX);
     }
 
-    private static <T> TopicCodec<T> codec(BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {
+    static <T> TopicCodec<T> codec(BiConsumer<FieldWriter, T> writer, Function<FieldReader, T> reader) {
         return new TopicCodec<T>() {
             @Override
             public ByteBuffer encode(T value) {

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
@@ -57,6 +59,15 @@ final class DeployedName {
     /** The ID under which a version is stored. */
     static VersionId idOf(Content content) {
         return new VersionId(content.manifest(), content.digest());
+    }
+
+    /** Whether everything that the header of a supply announces agrees with a version of a name. */
+    static boolean announces(TransferHeader header, String name, Content content) {
+        DirectoryHeader announced = TransferKind.Directory.of(header).directory();
+        return header.fileName().equals(ReceivedDirectories.supplyName(name, idOf(content)))
+                && announced.version().equals(content.manifest())
+                && announced.withOwners() == content.withOwners()
+                && header.fileBytes() == content.streamBytes();
     }
 
     /** The link to the current version. */
@@ -172,13 +183,18 @@ final class DeployedName {
         StoredVersion version = stored(content);
         // Not under the lock, because shared storage may have to be copied.
         link(version, content, intent);
+        return activate(version, intent.strategy().keepVersions(), activation);
+    }
+
+    /** Makes a version current whose shared paths, if it has any, are linked. */
+    Path activate(StoredVersion version, int keepVersions, String activation) throws IOException {
         synchronized (versions.lock()) {
             History history = versions.history();
             // Later than every release and rollback so far, so that none of them returns after the deployment has been
             // removed.
             VersionMetadata deployed = version.metadata()
                     .deployed(
-                            intent.strategy().keepVersions(), history.applied().millis() + 1);
+                            keepVersions, history.applied().millis() + 1);
             History next = history.release(deployed.asVersion(version.number(), clock.millis())
                     .stamped(new ReleaseStamp(deployed.sentMillis(), activation)));
             versions.activate(version, next);

@@ -1,5 +1,9 @@
 package dev.banyan.overlay.deploy;
 
+import java.util.Comparator;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import java.util.Collections;
+import java.util.Iterator;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
@@ -26,12 +30,13 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The ledgers in a node's durable records, for all its groups. Thread-safe; only {@link #write} and {@link #renewSignatures} block. */
+/** The ledgers in a node's durable records, for all its groups. Thread-safe; only the writes and {@link #renewSignatures} block. */
 public final class DeploymentRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentRecords.class);
     private final String self;
     private final DeploySettings settings;
     private final RecordService service;
+    private final ImageRecords images;
 
     private final Map<RecordId, DurableRecord> records = new ConcurrentSkipListMap<>();
 
@@ -52,8 +57,13 @@ public final class DeploymentRecords {
         this.self = CertificateNames.normalized(self);
         this.settings = settings;
         this.service = service;
+        this.images = new ImageRecords(settings);
         stored.forEach(record -> changed(record.id(), Optional.of(record)));
         service.watch(this::changed);
+    }
+
+    ImageRecords images() {
+        return images;
     }
 
     DeploySettings settings() {
@@ -66,6 +76,9 @@ public final class DeploymentRecords {
                         revocation.name(), revocation, (one, other) -> one.at().isAfter(other.at()) ? one : other));
         if (id.author().equals(self)) {
             record.ifPresentOrElse(stored -> ownKeys.add(id.key()), () -> ownKeys.remove(id.key()));
+        }
+        if (id.key().startsWith(ImageRecords.PREFIX) && isTrusted(id.author())) {
+            images.changed(id, record);
         }
         if (!id.key().startsWith(LedgerIndex.PREFIX)) {
             return;
@@ -171,16 +184,31 @@ public final class DeploymentRecords {
             byte[] body = LedgerCodec.encode(new LedgerCodec.Entry(group, key, ledger, slot.tombstones()));
             // A record that members cannot read would end the deployment.
             LedgerCodec.decode(body);
-            try {
-                service.write(slot.key(), body, self::equals)
-                        .orTimeout(1, TimeUnit.MINUTES)
-                        .join();
-            } catch (CompletionException e) {
-                throw new OverlayException(
-                        "cannot record the deployment of " + key + ": "
-                                + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
-                        e);
-            }
+            write(slot.key(), body, "the deployment of " + key);
+        }
+    }
+
+    /** Signs and stores a change to the pushed images. Records with additions come first, so that a crash leaves too many tags rather than too few. */
+    void writeImages(String group, List<PushedImage> added, List<PushedImage> removed) {
+        synchronized (ownKeys) {
+            Iterator<String> freeKeys = Stream.generate(() -> ImageRecords.newKey(group))
+                    .limit(Math.max(0, RecordTable.QUOTA - ownKeys.size()))
+                    .iterator();
+            Map<String, ImagePage> changed = images.view(group).pages().change(self, added, removed, freeKeys);
+            // A record that members cannot read would remove all its tags.
+            changed.values().forEach(page -> ImagePage.decode(self, page.encode()));
+            changed.entrySet().stream()
+                    .sorted(Comparator.comparing(page -> Collections.disjoint(page.getValue().images(), added)))
+                    .forEachOrdered(page -> write(page.getKey(), page.getValue().encode(), "the images"));
+        }
+    }
+
+    private void write(String key, byte[] body, String subject) {
+        try {
+            service.write(key, body, self::equals).orTimeout(1, TimeUnit.MINUTES).join();
+        } catch (CompletionException e) {
+            throw new OverlayException(
+                    "cannot record " + subject + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
         }
     }
 

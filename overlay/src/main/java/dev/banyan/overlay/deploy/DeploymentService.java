@@ -20,6 +20,11 @@ public final class DeploymentService {
     private final Rollouts rollouts;
     private final StatusQueries queries;
     private final OperatorCommands commands;
+    private final ImageFollowers images;
+    private final ImageCommands imageCommands;
+
+    /** Copying and verifying images blocks for long, and must not delay rollouts. */
+    private final DeployThread imageThread;
 
     /**
      * The resources that a group provides.
@@ -52,11 +57,15 @@ public final class DeploymentService {
         this.queries = new StatusQueries(context, surveys);
         this.commands = new OperatorCommands(context, surveys, rollouts, supply);
 
-        wiring.transfers().acceptDeployed(followers::accept);
+        this.imageThread = new DeployThread(host.self().name() + "-image");
+        DeployContext imageContext = context.on(imageThread);
+        this.images = new ImageFollowers(imageContext, root);
+        this.imageCommands = new ImageCommands(imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state));
+        wiring.transfers().acceptDeployed(header -> followers.accept(header).or(() -> images.accept(header)));
     }
 
     private SupplyPlan.Demand demand(DeployMessages.Want want) {
-        return followers.demand(want);
+        return ImageVersions.isName(want.name()) ? images.demand(want) : followers.demand(want);
     }
 
     private Report report(DeployMessages.Probe probe) {
@@ -74,6 +83,7 @@ public final class DeploymentService {
     /** This member's labels or its receive directory have changed. */
     public void memberChanged() {
         followers.updateAll();
+        images.changed();
     }
 
     /** This node has become the root of the tree. */
@@ -84,12 +94,15 @@ public final class DeploymentService {
     /** Stops following and driving, without blocking. An activation in progress continues at the next start. */
     public void stop() {
         followers.stop();
+        images.stop();
+        imageThread.stop();
         context.thread().stop();
     }
 
     /** Waits for a write in progress, after {@link #stop}. */
     public void awaitStop() {
         context.thread().awaitStop();
+        imageThread.awaitStop();
     }
 
     /** This member's state in the deployments that it follows. */
@@ -100,5 +113,26 @@ public final class DeploymentService {
     /** The commands and queries. */
     public Deployments api() {
         return new DeploymentsView(context, commands, queries, Optional.empty());
+    }
+
+    /**
+     * Starts to keep pushed images, which only a standalone node does. Call it once.
+     *
+     * @param hasMirror whether this member can serve them; otherwise it keeps only those that it pushes
+     */
+    public ImageCommands startImages(boolean hasMirror) {
+        images.start(hasMirror);
+        return imageCommands;
+    }
+
+    /** The images of a repository that this member is to serve, the newest first. Does not block. */
+    public List<ServedImage> servedImages(String repository) {
+        Optional<ImageFollower> follower = images.of(repository);
+        return images.selected(repository).stream()
+                .map(image -> new ServedImage(image.tag(), image.digest(),
+                        follower.flatMap(one -> one.layout(image.content())),
+ follower.filter(one -> one.hasArrived(image.content())).isPresent(),
+                        () -> follower.ifPresent(one -> one.verify(image.content()))))
+                .toList();
     }
 }

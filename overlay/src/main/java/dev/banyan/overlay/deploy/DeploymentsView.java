@@ -78,8 +78,15 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
         }
     }
 
+    private static void requireNoImage(String name) {
+        if (ImageVersions.isName(name)) {
+            throw new OverlayException("the name " + name + " is reserved for pushed images; use 'banyan image'");
+        }
+    }
+
     /** The deployment that a command changes. */
     private DeploymentKey changed(String name) {
+        requireNoImage(name);
         if (name.contains("/")) {
             return qualified(name)
                     .filter(key -> isIncluded(key.environment()))
@@ -101,6 +108,7 @@ record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQ
 
     /** The deployment that gets a new version. A forgotten option must not deploy to the only environment, which may be the live one. */
     private DeploymentKey deployed(String name) {
+        requireNoImage(name);
         if (named.isEmpty() && live(context.trusted(name)).stream().anyMatch(environment -> !environment.isEmpty())) {
             throw ambiguous(name);
         }

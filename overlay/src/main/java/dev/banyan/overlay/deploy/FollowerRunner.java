@@ -1,9 +1,7 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
@@ -18,7 +16,6 @@ import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -160,12 +157,8 @@ final class FollowerRunner implements Follower.Actions {
 
     /** Accepts the transfer of a version that the member lacks, if everything that its header announces agrees with the record. Any thread. */
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
-        DirectoryHeader announced = TransferKind.Directory.of(header).directory();
         Content content = published.lacking().stream()
-                .filter(one -> header.fileName().equals(ReceivedDirectories.supplyName(name, DeployedName.idOf(one)))
-                        && announced.version().equals(one.manifest())
-                        && announced.withOwners() == one.withOwners()
-                        && header.fileBytes() == one.streamBytes())
+                .filter(one -> DeployedName.announces(header, name, one))
                 .findFirst()
                 .orElse(null);
         if (content == null || !receiving.add(content.digest())) {

@@ -92,7 +92,7 @@ final class Followers {
     }
 
     private void update(String name) {
-        if (!started || context.directory().isEmpty()) {
+        if (!started || context.directory().isEmpty() || ImageVersions.isName(name)) {
             return;
         }
         try {

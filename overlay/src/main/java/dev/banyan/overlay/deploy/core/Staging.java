@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 /** Gets the versions that a member needs onto its disk, and tracks their condition. Part of {@link Follower}. */
 final class Staging {
     /** The interval at which a member asks for content. One request makes the root serve all members that lack it. */
-    private static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
+    static final long REQUEST_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private final Follower.Actions actions;
     private final Map<Content, Copy> copies = new LinkedHashMap<>();

@@ -1,0 +1,216 @@
+package dev.banyan.overlay.deploy;
+
+import java.util.Map;
+import java.nio.file.Path;
+import java.util.TreeMap;
+import dev.banyan.overlay.OverlayException;
+import java.util.function.Function;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.SortedMap;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import java.util.function.Predicate;
+import java.util.concurrent.CompletableFuture;
+import dev.banyan.overlay.security.CertificateNames;
+import java.util.HashMap;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.text.NameList;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import java.util.ArrayList;
+import java.time.Duration;
+import java.io.IOException;
+import java.util.stream.Stream;
+import java.security.SecureRandom;
+/** Pushes and removes images, after checking that the members would follow. Thread-safe; no method blocks. */
+public final class ImageCommands {
+    private static final SecureRandom RANDOM = new SecureRandom();
+    private static final int NAMES_MAX = 5;
+
+    /** Surveys after which a command stops waiting for records to be replicated. */
+    private static final int SURVEYS_MAX = 50;
+
+    /**
+     * A tag to push.
+     *
+     * @param layout an OCI layout with only this image
+     */
+    public record Source(String repository, String tag, String digest, Path layout) {}
+
+    /**
+     * The options of a push.
+     *
+     * @param selector empty for all members
+     * @param keep empty for that of the last push
+     * @param maxFailures the number of matching members that may refuse
+     */
+    public record Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {}
+
+    /** A recorded push, and the images that have expired with it. */
+    public record Result(List<PushedImage> added, List<PushedImage> expired) {}
+
+    private final DeployContext context;
+    private final ImageSurveys surveys;
+
+    ImageCommands(DeployContext context, ImageSurveys surveys) {
+        this.context = context;
+        this.surveys = surveys;
+    }
+
+    /** The images of this node and of the deployers that it follows. */
+    public ImageCatalog catalog() {
+        return context.images().trusted();
+    }
+
+    /** Copies the layouts into this node's versions, and records their tags. The members download them afterwards. */
+    public CompletableFuture<Result> push(List<Source> sources, Options options) {
+        return upToDate(options.selector()).thenCompose(replies -> {
+            requireTargets(replies, options);
+            return context.thread().call(Duration.ZERO, () -> record(sources, options));
+        });
+    }
+
+    private static void requireTargets(SortedMap<String, ImageSurveys.Reply> replies, Options options) {
+        List<String> refusing = members(replies, reply -> reply.state().kind() == ImageState.Kind.REFUSED);
+        boolean hasTarget = replies.values().stream().anyMatch(ImageCommands::follows);
+        if (refusing.size() > (hasTarget ? options.maxFailures() : 0)) {
+            throw new OverlayException("nothing was pushed, because members refuse it: " + refusals(replies)
+                    + ". To leave them out, use --where or --max-failures");
+        }
+        if (!hasTarget) {
+            throw new OverlayException("nothing was pushed, because no member that responds "
+                    + (options.selector().isEmpty()
+                            ? "has banyan.mirror.port, banyan.bulk.receive-directory and this node in banyan.deploy.from"
+                            : "matches " + options.selector())
+                    + "; check 'banyan members'");
+        }
+    }
+
+    private static String refusals(SortedMap<String, ImageSurveys.Reply> replies) {
+        return replies.values().stream()
+                .map(ImageSurveys.Reply::state)
+                .filter(state -> state.kind() == ImageState.Kind.REFUSED)
+                .distinct()
+                .limit(NAMES_MAX)
+                .map(state -> NameList.abbreviated(members(replies, reply -> reply.state().equals(state)), NAMES_MAX) + " (" + state.detail() + ")")
+                .collect(Collectors.joining(", "));
+    }
+
+    private Result record(List<Source> sources, Options options) {
+        Map<String, Content> stored = new HashMap<>();
+        Function<Source, Content> content = source -> stored.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source));
+        ImageCatalog catalog = catalog();
+        String selector = options.selector();
+        PushedImage.Push push = new PushedImage.Push(RANDOM.nextLong(), CertificateNames.normalized(context.self()),
+                catalog.nextMillis(System.currentTimeMillis()), selector);
+        List<PushedImage> added = sources.stream()
+                .map(source -> new PushedImage(push, source.repository(), source.tag(), source.digest(), content.apply(source),
+                        options.pin() || catalog.isPinned(source.repository(), source.tag(), selector),
+                        options.keep().orElseGet(() -> catalog.keep(source.repository(), selector))))
+                .toList();
+        List<PushedImage> expired = catalog.expiredBy(added);
+        context.records().writeImages(context.host().group(), added, Stream.concat(expired.stream(), catalog.repeatedBy(added).stream()).toList());
+        return new Result(added, expired);
+    }
+
+    private Content store(Source image) {
+        String name = ImageVersions.name(context.host().group(), image.repository());
+        try (DeploySource source = DeploySource.open(
+                image.layout(), DirectoryOptions.defaults().withKeepVersions(0), List.of(), context.host().temporaryFile(name))) {
+            return source.store(context.storage().directories(), context.directory().orElseThrow(), name, context.host().self());
+        } catch (IOException e) {
+            throw new OverlayException("cannot store " + image.repository() + " on this node: " + e.getMessage(), e);
+        }
+    }
+
+    /** Removes the images that {@link ImageCatalog#named} returns. Completes when the members that respond no longer serve them. */
+    public CompletableFuture<List<PushedImage>> remove(String repository, String reference) {
+        return upToDate("")
+                .thenCompose(replies -> requireAuthorised(catalog().named(repository, reference), replies))
+                .thenCompose(images -> context.thread().call(Duration.ZERO, () -> {
+                    context.records().writeImages(context.host().group(), List.of(), images);
+                    return images;
+                }))
+                .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
+    }
+
+    private CompletableFuture<Void> removalConfirmed() {
+        long written = revision();
+        String failure = "the removal is recorded, but has not yet reached ";
+        Predicate<ImageSurveys.Reply> isPending = reply -> reply.state().kind() == ImageState.Kind.SILENT || (follows(reply) && reply.revision() < written);
+        return awaitNone("", isPending, failure, 1).thenAccept(replies -> {
+            if (replies.values().stream().noneMatch(ImageCommands::follows)) {
+                throw new OverlayException(failure + "any member with a mirror; check 'banyan members'");
+            }
+        });
+    }
+
+    /** A member that serves an image and does not follow this node would ignore its removal. */
+    private CompletableFuture<List<PushedImage>> requireAuthorised(List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> own) {
+        if (images.isEmpty()) {
+            throw new OverlayException("there is no such image; 'banyan image list' shows the pushed ones");
+        }
+        CompletableFuture<List<PushedImage>> checked = CompletableFuture.completedFuture(images);
+        for (ImageSurveys.Probe probe : images.stream()
+                .map(image -> new ImageSurveys.Probe(image.push().author(), image.selector(), 0, 0))
+                .distinct()
+                .toList()) {
+            checked = checked.thenCompose(earlier -> surveys.ask(probe)).thenApply(replies -> {
+                List<String> ignoring = new ArrayList<>(members(replies, ImageCommands::follows));
+                ignoring.removeAll(members(own, ImageCommands::follows));
+                if (!ignoring.isEmpty() && !probe.author().equalsIgnoreCase(context.self())) {
+                    throw new OverlayException("nothing was removed, because banyan.deploy.from does not name " + context.self() + " on "
+                            + NameList.abbreviated(ignoring, NAMES_MAX) + "; run the command on a node that they follow");
+                }
+                return images;
+            });
+        }
+        return checked;
+    }
+
+    /** Asks the targets of a push for their states. */
+    public CompletableFuture<SortedMap<String, ImageState>> states(List<PushedImage> ofOnePush) {
+        PushedImage.Push push = ofOnePush.get(0).push();
+        return surveys.ask(new ImageSurveys.Probe(push.author(), push.selector(), push.id(), ofOnePush.size())).thenApply(replies -> {
+            SortedMap<String, ImageState> states = new TreeMap<>();
+            replies.forEach((member, reply) -> states.put(member, reply.state()));
+            states.values().removeIf(state -> state.kind() == ImageState.Kind.OTHER);
+            return states;
+        });
+    }
+
+    private long revision() {
+        return context.records().images().revision(context.host().group(), context.self());
+    }
+
+    /** A node that has lost its state must first receive its own records, or it could overwrite the tags in them. */
+    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> upToDate(String selector) {
+        return awaitNone(selector, reply -> reply.revision() > revision(),
+                "nothing was changed; try again when this node has received its earlier pushes from ", 1);
+    }
+
+    private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitNone(
+            String selector, Predicate<ImageSurveys.Reply> isPending, String failure, int round) {
+        return surveys.ask(new ImageSurveys.Probe(context.self(), selector, 0, 0)).thenCompose(replies -> {
+            List<String> pending = members(replies, isPending);
+            if (pending.isEmpty()) {
+                return CompletableFuture.completedFuture(replies);
+            }
+            if (round == SURVEYS_MAX) {
+                throw new OverlayException(failure + NameList.abbreviated(pending, NAMES_MAX));
+            }
+            return context.thread()
+                    .call(MemberSurveys.interval(context.host()), () -> round + 1)
+                    .thenCompose(next -> awaitNone(selector, isPending, failure, next));
+        });
+    }
+
+    private static boolean follows(ImageSurveys.Reply reply) {
+        return reply.state().kind() == ImageState.Kind.READY;
+    }
+
+    private static List<String> members(SortedMap<String, ImageSurveys.Reply> replies, Predicate<ImageSurveys.Reply> which) {
+        return replies.entrySet().stream().filter(one -> which.test(one.getValue())).map(Map.Entry::getKey).toList();
+    }
+}

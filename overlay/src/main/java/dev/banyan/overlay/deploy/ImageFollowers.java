@@ -1,0 +1,181 @@
+package dev.banyan.overlay.deploy;
+
+import java.util.Map;
+import java.nio.file.Path;
+import dev.banyan.overlay.release.store.VersionLayout;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.release.VersionSupply;
+import java.util.List;
+import java.util.Comparator;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import java.util.function.Predicate;
+import dev.banyan.overlay.deploy.core.SupplyPlan;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Optional;
+import java.time.Duration;
+import java.io.IOException;
+import dev.banyan.overlay.release.receive.Reservations;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+/** This member's part in the pushed images of a group: keeps an {@link ImageFollower} for each repository, and responds for them. Thread-safe. */
+final class ImageFollowers {
+    private static final Logger LOG = LoggerFactory.getLogger(ImageFollowers.class);
+
+    /** The interval at which the presence of the versions is checked. */
+    private static final Duration REFRESH = Duration.ofMinutes(1);
+
+    private final DeployContext context;
+    private final RootRequests root;
+
+    /** By {@link ImageVersions#name}. */
+    private final Map<String, ImageFollower> followers = new ConcurrentHashMap<>();
+
+    private final AtomicBoolean isChanged = new AtomicBoolean();
+    private final Runnable listener = this::changed;
+    private final Reservations.Source reserved = (directory, name) -> ImageVersions.isName(name);
+    private volatile boolean isStarted;
+    private volatile boolean hasMirror;
+
+    /** Confined to the thread. */
+    private boolean isRefreshing;
+
+    ImageFollowers(DeployContext context, RootRequests root) {
+        this.context = context;
+        this.root = root;
+    }
+
+    void start(boolean withMirror) {
+        hasMirror = withMirror;
+        isStarted = true;
+        context.storage().directories().reservations().add(reserved);
+        context.records().images().listen(listener);
+        changed();
+    }
+
+    void stop() {
+        context.storage().directories().reservations().remove(reserved);
+        context.records().images().unlisten(listener);
+    }
+
+    /** The records or the labels have changed. */
+    void changed() {
+        if (isStarted && isChanged.compareAndSet(false, true)) {
+            context.thread().execute(this::update);
+        }
+    }
+
+    private void update() {
+        isChanged.set(false);
+        ImageRecords.View view = context.images();
+        if (context.directory().isEmpty()) {
+            return;
+        }
+        view.repositories().forEach((name, repository) -> followers
+                .computeIfAbsent(name, absent -> new ImageFollower(context, root, name))
+                .update(view.trusted().of(repository), selected(repository)));
+        Map.copyOf(followers).forEach((name, follower) -> {
+            if (!view.repositories().containsKey(name)) {
+                followers.remove(name);
+                follower.update(List.of(), List.of());
+            }
+        });
+        if (!isRefreshing && !view.pages().pages().isEmpty()) {
+            isRefreshing = true;
+            context.thread().later(REFRESH.toNanos(), this::refresh);
+        }
+    }
+
+    private void refresh() {
+        isRefreshing = false;
+        update();
+        followers.values().forEach(ImageFollower::refresh);
+        Path directory = context.directory().orElseThrow();
+        try {
+            // Left by a node that stopped between a removal and the deletion.
+            for (String name : VersionLayout.names(directory)) {
+                if (ImageVersions.isName(name) && !followers.containsKey(name)) {
+                    new ImageVersions(context, directory, name).delete();
+                }
+            }
+        } catch (IOException e) {
+            LOG.warn("cannot delete the removed images in {}: {}", directory, e.toString());
+        }
+    }
+
+    private boolean canServe() {
+        return hasMirror && context.storage().directory().isPresent();
+    }
+
+    /** The images of a repository that this member is to serve, the newest first. */
+    List<PushedImage> selected(String repository) {
+        Map<String, String> labels = context.host().labels();
+        return context.images().followed().of(repository).stream()
+                .filter(image -> canServe() && DeployContext.matches(image.selector(), labels))
+                .toList();
+    }
+
+    Optional<ImageFollower> of(String repository) {
+        return Optional.ofNullable(followers.get(ImageVersions.name(context.host().group(), repository)));
+    }
+
+    ImageState state(ImageSurveys.Probe probe) {
+        if (!DeployContext.matches(probe.selector(), context.host().labels())) {
+            return ImageState.of(ImageState.Kind.OTHER);
+        }
+        Optional<String> obstacle = obstacle(probe.author());
+        if (obstacle.isPresent()) {
+            boolean isExempt = context.storage().directory().isEmpty()
+                    || probe.author().equalsIgnoreCase(context.self())
+                    || (!hasMirror && context.settings().follows(context.self()));
+            return probe.selector().isEmpty() && isExempt
+                    ? ImageState.of(ImageState.Kind.OTHER)
+                    : new ImageState(ImageState.Kind.REFUSED, obstacle.get());
+        }
+        List<PushedImage> images = context.images().followed().ofPush(probe.push());
+        return images.size() < probe.tagCount()
+                ? ImageState.of(ImageState.Kind.BEHIND)
+                : images.stream().map(this::state).max(Comparator.comparing(ImageState::kind)).orElseGet(() -> ImageState.of(ImageState.Kind.READY));
+    }
+
+    private Optional<String> obstacle(String author) {
+        if (context.storage().directory().isEmpty()) {
+            return Optional.of("banyan.bulk.receive-directory is not set there; set it");
+        }
+        if (!hasMirror) {
+            return Optional.of(isStarted
+                    ? "banyan.mirror.port is not set there; set it"
+                    : "it is embedded in an application, and has no mirror; run a standalone node there");
+        }
+        return context.settings().follows(author)
+                ? Optional.empty()
+                : Optional.of("banyan.deploy.from does not name " + author + " there; add it");
+    }
+
+    private ImageState state(PushedImage image) {
+        return selected(image.repository()).stream()
+                .filter(other -> other.tag().equals(image.tag()))
+                .findFirst()
+                .filter(newest -> !newest.digest().equals(image.digest()))
+                .map(newest -> new ImageState(ImageState.Kind.FAILED,
+                        "a later push from " + newest.push().author() + " has moved " + image.name() + " to " + newest.digest()))
+                .or(() -> of(image.repository()).map(follower -> follower.state(image)))
+                .orElseGet(() -> ImageState.of(ImageState.Kind.FETCHING));
+    }
+
+    SupplyPlan.Demand demand(DeployMessages.Want want) {
+        ImageRecords.View view = context.images();
+        String repository = view.repositories().getOrDefault(want.name(), "");
+        Predicate<PushedImage> isWanted = image -> image.content().equals(want.content());
+        boolean mayNeed = canServe()
+                && !context.settings().from().isEmpty()
+                && (view.trusted().of(repository).stream().noneMatch(isWanted) || selected(repository).stream().anyMatch(isWanted));
+        return of(repository)
+                .flatMap(follower -> follower.demand(want.content()))
+                .orElseGet(() -> new SupplyPlan.Demand(mayNeed ? SupplyPlan.Need.UNDECIDED : SupplyPlan.Need.NONE, List.of()));
+    }
+
+    Optional<VersionSupply.Arrival> accept(TransferHeader header) {
+        return followers.values().stream().flatMap(follower -> follower.accept(header).stream()).findFirst();
+    }
+}

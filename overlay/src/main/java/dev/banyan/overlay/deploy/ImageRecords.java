@@ -1,0 +1,112 @@
+package dev.banyan.overlay.deploy;
+
+import java.util.Map;
+import dev.banyan.overlay.deploy.core.Ledger;
+import java.util.TreeMap;
+import dev.banyan.overlay.records.core.DurableRecord;
+import java.util.List;
+import dev.banyan.overlay.records.core.RecordId;
+import java.util.stream.Collectors;
+import java.util.SortedMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import dev.banyan.overlay.security.CertificateNames;
+import java.util.HashMap;
+import java.util.Optional;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
+/** The pushed images in a node's durable records, for all its groups. Thread-safe; no method blocks. */
+final class ImageRecords {
+    /** The beginning of the records' keys. */
+    static final String PREFIX = "images/";
+
+    private static final Logger LOG = LoggerFactory.getLogger(ImageRecords.class);
+
+    /**
+     * The images of a group.
+     *
+     * @param followed those of the authors in {@code banyan.deploy.from}, which this member serves
+     * @param trusted those and its own, on which its commands build
+     * @param repositories by {@link ImageVersions#name}
+     */
+    record View(ImagePages pages, ImageCatalog followed, ImageCatalog trusted, Map<String, String> repositories) {}
+
+    private final DeploySettings settings;
+    private final Map<RecordId, ImagePage> pages = new TreeMap<>();
+    private final Map<RecordId, Long> sequences = new TreeMap<>();
+    private final Map<String, View> views = new HashMap<>();
+    private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+
+    ImageRecords(DeploySettings settings) {
+        this.settings = settings;
+    }
+
+    /** A record of this node or of an author that it follows has changed. */
+    void changed(RecordId id, Optional<DurableRecord> record) {
+        synchronized (this) {
+            views.clear();
+            pages.remove(id);
+            sequences.remove(id);
+            record.ifPresent(this::add);
+        }
+        listeners.forEach(Runnable::run);
+    }
+
+    private void add(DurableRecord record) {
+        try {
+            pages.put(record.id(), ImagePage.decode(record.id().author(), record.body()));
+            sequences.put(record.id(), record.stamp().sequence());
+        } catch (IllegalArgumentException e) {
+            LOG.warn("ignoring the image record {}: {}", record, e.getMessage());
+        }
+    }
+
+    /** The listener must not block. */
+    void listen(Runnable listener) {
+        listeners.add(listener);
+    }
+
+    void unlisten(Runnable listener) {
+        listeners.remove(listener);
+    }
+
+    /** Random, so that a node that has lost its state cannot overwrite a record that it has not seen. */
+    static String newKey(String group) {
+        return PREFIX + group + "/" + UUID.randomUUID();
+    }
+
+    private static boolean isIn(String group, RecordId id) {
+        return id.key().startsWith(PREFIX + group + "/");
+    }
+
+    synchronized View view(String group) {
+        return views.computeIfAbsent(group, absent -> {
+            Map<RecordId, ImagePage> own = new TreeMap<>(pages);
+            own.keySet().removeIf(id -> !isIn(group, id));
+            ImagePages all = new ImagePages(own);
+            ImageCatalog followed = all.catalog(settings::follows);
+            ImageCatalog trusted = all.catalog(author -> true);
+            return new View(all, followed, trusted,
+                    Stream.concat(followed.repositories().stream(), trusted.repositories().stream())
+                            .distinct()
+                            .collect(Collectors.toMap(repository -> ImageVersions.name(group, repository), repository -> repository)));
+        });
+    }
+
+    /** The number of an author's writes that this node has received. */
+    synchronized long revision(String group, String author) {
+        String normalized = CertificateNames.normalized(author);
+        return sequences.entrySet().stream()
+                .filter(one -> one.getKey().author().equals(normalized) && isIn(group, one.getKey()))
+                .mapToLong(Map.Entry::getValue)
+                .sum();
+    }
+
+    /** As {@link ImageCatalog#ledgers}, for the repository that is stored under a name. */
+    SortedMap<String, Ledger> ledgers(String group, String name) {
+        View view = view(group);
+        return view.trusted().ledgers(view.repositories().getOrDefault(name, ""));
+    }
+}

@@ -1,0 +1,12 @@
+package dev.banyan.overlay.deploy;
+
+import java.util.Optional;
+import java.nio.file.Path;
+/**
+ * An image that an authorised deployer has pushed to this member.
+ *
+ * @param layout its OCI layout; empty while the member has no intact copy
+ * @param hasArrived whether it has or had a copy
+ * @param verify has the member read its copy, and replace it if it is modified; does not block
+ */
+public record ServedImage(String tag, String digest, Optional<Path> layout, boolean hasArrived, Runnable verify) {}

@@ -1,0 +1,139 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.TreeMap;
+import java.util.List;
+import java.util.HexFormat;
+import java.util.SortedMap;
+import java.util.Optional;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.time.Duration;
+import java.util.stream.Stream;
+/**
+ * The pushed images of a group: all that the authorised authors have added and none of them has removed. Concurrent pushes therefore never displace each
+ * other. Immutable.
+ */
+public final class ImageCatalog {
+    /** The pushes that are kept of a repository and selector, unless a push names another number. */
+    public static final int KEEP_DEFAULT = 10;
+
+    /** The highest such number. */
+    public static final int KEEP_MAX = 1000;
+
+    private final SortedMap<String, List<PushedImage>> repositories = new TreeMap<>();
+
+    public ImageCatalog(Collection<PushedImage> images) {
+        images.stream().sorted(PushedImage.ORDER).forEach(image ->
+                repositories.computeIfAbsent(image.repository(), key -> new ArrayList<>()).add(image));
+        repositories.replaceAll((repository, own) -> List.copyOf(own));
+    }
+
+    public List<String> repositories() {
+        return List.copyOf(repositories.keySet());
+    }
+
+    /** By repository, the newest first. */
+    public List<PushedImage> all() {
+        return repositories.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** The newest first. */
+    public List<PushedImage> of(String repository) {
+        return repositories.getOrDefault(repository, List.of());
+    }
+
+    public List<PushedImage> ofPush(long id) {
+        return all().stream().filter(image -> image.push().id() == id).toList();
+    }
+
+    /** Whether the tag has moved on, so that the image is available only by digest. */
+    public boolean isReplaced(PushedImage image) {
+        return of(image.repository()).stream().anyMatch(other -> other.replaces(image));
+    }
+
+    /** The time with which a push follows all known ones, even if this node's clock is behind. */
+    public long nextMillis(long nowMillis) {
+        return all().stream().mapToLong(image -> image.push().millis() + 1).reduce(nowMillis, Math::max);
+    }
+
+    /** The number of pushes to keep, which a push inherits so that a forgotten option deletes nothing. */
+    public int keep(String repository, String selector) {
+        return series(repository, selector).findFirst().map(PushedImage::keep).orElse(KEEP_DEFAULT);
+    }
+
+    /** Whether a tag is pinned, which a push inherits too. */
+    public boolean isPinned(String repository, String tag, String selector) {
+        return series(repository, selector).anyMatch(image -> image.tag().equals(tag) && image.pinned());
+    }
+
+    private Stream<PushedImage> series(String repository, String selector) {
+        return of(repository).stream().filter(image -> image.selector().equals(selector));
+    }
+
+    /** The images that a push only repeats. They do not count as pushes to keep. */
+    public List<PushedImage> repeatedBy(List<PushedImage> added) {
+        return added.stream()
+                .flatMap(image -> of(image.repository()).stream()
+                        .filter(old -> image.replaces(old) && image.digest().equals(old.digest())))
+                .toList();
+    }
+
+    /** The images that expire with a push. */
+    public List<PushedImage> expiredBy(List<PushedImage> added) {
+        List<PushedImage> images = new ArrayList<>(all());
+        images.removeAll(repeatedBy(added));
+        images.addAll(added);
+        ImageCatalog next = new ImageCatalog(images);
+        return new ImageCatalog(added).repositories.values().stream()
+                .flatMap(own -> next.surplus(own.get(0)))
+                .toList();
+    }
+
+    private Stream<PushedImage> surplus(PushedImage newest) {
+        List<PushedImage> series = series(newest.repository(), newest.selector()).toList();
+        List<PushedImage.Push> kept = series.stream().map(PushedImage::push).distinct().limit(newest.keep()).toList();
+        return series.stream()
+                .filter(image -> !kept.contains(image.push()))
+                .filter(image -> isReplaced(image) || !(image.pinned() || hidesAnother(image)));
+    }
+
+    /** Without such an image, its tag would return to an earlier one on the members that match both selectors. */
+    private boolean hidesAnother(PushedImage image) {
+        return of(image.repository()).stream()
+                .anyMatch(other -> image.overrides(other)
+                        && !image.replaces(other)
+                        && !image.digest().equals(other.digest())
+                        && !Selectors.contradict(image.selector(), other.selector()));
+    }
+
+    /**
+     * The images that a removal names. A tag goes with its earlier images, so that it does not return to one of them.
+     *
+     * @param reference a tag or a digest; empty for the whole repository
+     */
+    public List<PushedImage> named(String repository, String reference) {
+        List<PushedImage> named = of(repository).stream()
+                .filter(image -> reference.isEmpty() || image.tag().equals(reference) || image.digest().equals(reference))
+                .toList();
+        List<PushedImage> tagged = named.stream().filter(image -> !isReplaced(image)).toList();
+        return of(repository).stream()
+                .filter(image -> named.contains(image) || tagged.stream().anyMatch(one -> one.replaces(image)))
+                .toList();
+    }
+
+    /** The images of a repository as completed deployments, by version: the form in which they authorise a holder to supply them. */
+    public SortedMap<String, Ledger> ledgers(String repository) {
+        Strategy atOnce = new Strategy(0, 0, false, Duration.ZERO, false, false,
+                new Strategy.Gate(Duration.ZERO, Duration.ZERO, 0, false, 0), 0, Duration.ZERO);
+        SortedMap<String, Ledger> ledgers = new TreeMap<>();
+        for (PushedImage image : of(repository)) {
+            PushedImage.Push push = image.push();
+            Intent intent = new Intent(1, HexFormat.of().toHexDigits(push.id()), Intent.Kind.DEPLOY, push.author(), push.millis(), "",
+                    push.selector(), image.content(), Optional.empty(), push.selector(), atOnce, Optional.empty());
+            Progress complete = new Progress(new Progress.Turn(1, push.author(), 0), Progress.Phase.COMPLETE, 0, false,
+                    Waves.none(0), Targets.NONE, List.of(), Migration.UNSUPPORTED);
+            ledgers.putIfAbsent(image.content().version(), Ledger.EMPTY.with(new Generation(intent, complete)));
+        }
+        return ledgers;
+    }
+}

@@ -1,0 +1,53 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Comparator;
+import dev.banyan.overlay.digest.Sha256;
+import java.util.HexFormat;
+/**
+ * One tag of one push. It never changes; pushing the tag again adds another.
+ *
+ * @param digest of the manifest or index, as {@code sha256:HEX}
+ * @param content the OCI layout that holds only this image
+ * @param pinned whether it is exempt from expiry until the tag is pushed again
+ * @param keep the number of pushes to keep of this repository and selector
+ */
+public record PushedImage(Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
+    /** The newest first. */
+    public static final Comparator<PushedImage> ORDER = Comparator.comparingLong((PushedImage image) -> image.push().millis())
+            .thenComparingLong(image -> image.push().id())
+            .reversed()
+            .thenComparing(PushedImage::name);
+
+    /**
+     * The command that has pushed some tags.
+     *
+     * @param id random
+     * @param millis the author's wall clock, raised above that of every push that the author knew
+     * @param selector conditions on the labels of the targets; empty for all members
+     */
+    public record Push(long id, String author, long millis, String selector) {}
+
+    /** Identifies it in another author's removal. */
+    public long id() {
+        return HexFormat.fromHexDigitsToLong(Sha256.hex(push.id() + " " + name()), 0, 2 * Long.BYTES);
+    }
+
+    /** Repository and tag. */
+    public String name() {
+        return repository + ":" + tag;
+    }
+
+    public String selector() {
+        return push.selector();
+    }
+
+    /** Whether this is a later push of the same tag. */
+    boolean overrides(PushedImage other) {
+        return tag.equals(other.tag) && repository.equals(other.repository) && ORDER.compare(this, other) < 0;
+    }
+
+    /** Whether it also has the same selector, so that the tag leaves the other image on all members. */
+    boolean replaces(PushedImage other) {
+        return overrides(other) && selector().equals(other.selector());
+    }
+}

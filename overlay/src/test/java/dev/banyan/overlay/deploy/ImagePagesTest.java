@@ -1,0 +1,108 @@
+package dev.banyan.overlay.deploy;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Map;
+import java.util.stream.IntStream;
+import dev.banyan.overlay.records.core.RecordId;
+import java.util.List;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import java.util.Base64;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import java.util.TreeMap;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.deploy.core.Content;
+import java.util.function.IntFunction;
+class ImagePagesTest {
+    private static final Content CONTENT = new Content("b".repeat(64), "c".repeat(64), 99, false, "", List.of());
+
+    private final Map<RecordId, ImagePage> records = new TreeMap<>();
+    private long pushes;
+
+    private ImageCatalog catalog() {
+        return new ImagePages(records).catalog(author -> true);
+    }
+
+    private PushedImage image(String author, String repository, String tag, String selector, boolean pinned) {
+        pushes++;
+        return new PushedImage(new PushedImage.Push(pushes, author, pushes, selector), repository, tag,
+                Sha256.PREFIX + Sha256.hex("image " + pushes), CONTENT, pinned, 2);
+    }
+
+    private void write(String author, List<PushedImage> added, List<PushedImage> removed) {
+        new ImagePages(records)
+                .change(author, added, removed, Stream.iterate(records.size(), next -> next + 1).map(String::valueOf).iterator())
+                .forEach((key, page) -> records.put(new RecordId(author, key), ImagePage.decode(author, page.encode())));
+    }
+
+    private PushedImage push(String author, String tag, String selector, boolean pinned) {
+        PushedImage image = image(author, "shop", tag, selector, pinned);
+        write(author, List.of(image), catalog().expiredBy(List.of(image)));
+        return image;
+    }
+
+    @Test
+    void readsFormat1() {
+        byte[] stored = Base64.getMimeDecoder().decode("""
+                AAAAD2Jhbnlhbi1pbWFnZXMgMQAAAAEAAAAAAAAABwAAAAAAAAPoAAAACHJvbGU9d2ViAAAABHNob3AAAAADMS4yAAAAIKqqqqqq
+                qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqAAAAILu7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7AAAAIMzMzMzMzMzM
+                zMzMzMzMzMzMzMzMzMzMzMzMzMzMzMzMAAAAAAAAAGMBAAAAAAAAAAoAAAABAAAAAAAAAAU=
+                """);
+        PushedImage image = new PushedImage(new PushedImage.Push(7, "ci", 1000, "role=web"), "shop", "1.2", "sha256:" + "a".repeat(64), CONTENT, true, 10);
+        assertThat(ImagePage.decode("ci", stored)).isEqualTo(new ImagePage(List.of(image), List.of(5L)));
+        assertThat(image.id()).isEqualTo(0x7e250621bbd002a4L);
+        assertThat(ImageVersions.name("main", "team/shop")).isEqualTo("banyan-image-team_shop-19a8508874d296db");
+    }
+
+    @Test
+    void anyNumberOfPushesFromSeveralAuthorsNeedsOneRecordEach() {
+        for (int build = 0; build < 600; build++) {
+            push("ci-" + build % 3, "v" + build, "", false);
+        }
+        assertThat(catalog().all()).extracting(PushedImage::tag).containsExactly("v599", "v598");
+        assertThat(records).hasSize(3).allSatisfy((id, page) -> assertThat(page.removed()).hasSizeLessThan(3));
+    }
+
+    @Test
+    void holds1500TagsAndRefusesWhatDoesNotFit() {
+        IntFunction<List<PushedImage>> tags = count -> IntStream.range(0, count)
+                .mapToObj(index -> image("ci", "team/service-" + index % 200, "0123456789abcdef-" + index, "role=web", false))
+                .toList();
+        write("ci", tags.apply(1500), List.of());
+        assertThatThrownBy(() -> write("ci", tags.apply(500), List.of())).hasMessageContaining("no room");
+        assertThat(catalog().all()).hasSize(1500);
+    }
+
+    @Test
+    void pinnedTagsAndOtherSelectorsDoNotExpire() {
+        push("ci", "live", "stage=live", false);
+        push("ci", "stable", "stage=test", true);
+        PushedImage stable = push("ci", "stable", "stage=test", true);
+        List.of("1", "2", "3").forEach(tag -> push("ci", tag, "stage=test", false));
+        assertThat(catalog().all()).contains(stable).extracting(PushedImage::tag).containsExactly("3", "2", "stable", "live");
+    }
+
+    @Test
+    void expiryNeverReturnsATagToAnEarlierImage() {
+        push("ci", "latest", "", false);
+        PushedImage newer = push("ci", "latest", "role=web", false);
+        List.of("1", "2", "3").forEach(tag -> push("ci", tag, "role=web", false));
+        assertThat(catalog().all()).contains(newer);
+    }
+
+    @Test
+    void removingTheDigestOfATagRemovesItsEarlierImages() {
+        PushedImage first = push("ci", "latest", "", false);
+        PushedImage second = push("ci", "latest", "", false);
+        assertThat(catalog().named("shop", first.digest())).containsExactly(first);
+        assertThat(catalog().named("shop", second.digest())).containsExactly(second, first);
+    }
+
+    @Test
+    void aPushFollowsEarlierOnesWhateverItsClockSays() {
+        PushedImage earlier = push("ci", "latest", "", false);
+        assertThat(catalog().nextMillis(0)).isGreaterThan(earlier.push().millis());
+    }
+}
