@@ -1,5 +1,6 @@
 package dev.banyan.server;
 
+import dev.banyan.server.cli.image.ImageCommand;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.ExitCode;
@@ -110,6 +111,7 @@ public final class Main implements Runnable {
                         .with("rollback", RollbackCommand.class)
                         .with("get", GetCommand.class)
                         .with("preload", PreloadCommand.class)
+                        .with("image", ImageCommand.class)
                         .with("store", StoreCommand.class)
                         .with("mirror", MirrorCommand.class),
                 new CommandGroup("Exchange messages and state")

@@ -49,6 +49,10 @@ class DurableWritesTest {
                         "AtomicFile",
                         // Temporary files of the cache.
                         "ContentCache",
+                        // Temporary files of a push.
+                        "ImageUpload",
+                        "ArchiveFiles",
+                        "VerifiedImage",
                         // Appends to the operator's configuration, synchronously.
                         "NodeSetup",
                         // The output of a command, and of the build.

@@ -396,9 +396,12 @@ class PackageDirectionTest {
                         "server.mirror",
                         "overlay",
                         "overlay.admission",
+                        "overlay.deploy",
                         "server.http",
                         "overlay.fetch..",
                         "tree.config"),
+                Part.of("server.image", "overlay", "overlay.bulk.disk", "overlay.deploy..", "overlay.text", "server.admin", "server.admin.json", "server.mirror"),
+                Part.of("server.cli.image", "overlay", "overlay.deploy.core", "server.admin.json", "server.cli", "server.cli.client", "server.cli.options", "server.cli.text", "server.mirror"),
                 Part.of("server.admin.console"),
                 Part.of("server.admin.json", "overlay", "overlay.status"),
                 Part.of(
@@ -412,6 +415,7 @@ class PackageDirectionTest {
                 Part.of(
                         "server.admin.routes",
                         "overlay.live.core",
+                        "overlay.deploy.core",
                         "overlay.topic",
                         "overlay",
                         "overlay.admission",
@@ -484,6 +488,7 @@ class PackageDirectionTest {
                 Part.of(
                         "server.daemon",
                         "server.admin..",
+                        "server.image",
                         "server.issuer",
                         "server.mirror",
                         "server.tracing",

@@ -259,4 +259,7 @@ public interface AdminBackend {
 
     /** The deployments of the node's group. */
     Deployments deployments();
+
+    /** The pushed images of the node's group. */
+    ImageBackend images();
 }

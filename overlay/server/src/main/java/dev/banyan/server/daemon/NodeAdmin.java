@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
@@ -89,12 +90,14 @@ final class NodeAdmin implements AdminBackend {
 
     private final OverlayNode node;
     private final GroupMember group;
+    private final ImageBackend images;
     private final Supplier<ReloadReport> reload;
     private final SubmittedTransfers sent;
     private final LostMembers lost = new LostMembers();
 
     /** @param reload reloads the configuration; may block */
-    NodeAdmin(OverlayNode node, GroupMember group, Supplier<ReloadReport> reload) {
+    NodeAdmin(OverlayNode node, GroupMember group, ImageBackend images, Supplier<ReloadReport> reload) {
+        this.images = images;
         this.node = node;
         this.group = group;
         this.reload = reload;
@@ -606,5 +609,10 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public Deployments deployments() {
         return group.deployments();
+    }
+
+    @Override
+    public ImageBackend images() {
+        return images;
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.server.image.NodeImages;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -64,15 +65,18 @@ public final class StandaloneNode implements AutoCloseable {
     /** As {@link #ended}. */
     private CompletionStage<Done> ended;
 
-    private StandaloneNode(OverlayNode node, AdminSettings admin, OverlaySettings settings, NodeProcess process) {
+    private StandaloneNode(OverlayNode node, ServerSettings server, OverlaySettings settings, NodeProcess process) {
         this.node = node;
         this.group = node.member(node.settings().mainGroup());
-        this.adminSettings = admin;
+        this.adminSettings = server.admin();
         this.files = new AdminFiles(node.settings().stateDirectory().orElseThrow());
         this.token = files.newToken();
-        TopicTokens topicTokens = new TopicTokens(admin.topicTokens());
+        TopicTokens topicTokens = new TopicTokens(adminSettings.topicTokens());
         ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
-        this.backend = new NodeAdmin(node, group, () -> {
+        NodeImages images = new NodeImages(
+                group.deploymentService().startImages(server.mirror().port() > 0),
+                node.settings().stateDirectory().orElseThrow());
+        this.backend = new NodeAdmin(node, group, images, () -> {
             ReloadReport report = reloader.reload();
             startIssuer(
                     () -> IssuerService.open(node.settings().stateDirectory()),
@@ -105,13 +109,13 @@ public final class StandaloneNode implements AutoCloseable {
         issuer.ifPresent(IssuerService::refuseClone);
         OverlayNode node = OverlayNode.start(settings.config(), issuer.map(EnrolmentPort.class::cast));
         try {
-            StandaloneNode standalone = new StandaloneNode(node, server.admin(), settings, process);
+            StandaloneNode standalone = new StandaloneNode(node, server, settings, process);
             if (tracing.enabled()) {
                 TraceExport export = TraceExport.start(tracing);
                 standalone.ended = node.ended().whenComplete((done, failure) -> export.close());
                 node.trace(new OpenTelemetryTracer(export.openTelemetry()));
             }
-            standalone.mirror = MirrorServer.start(server.mirror(), standalone.group::downloads, node.origins());
+            standalone.mirror = MirrorServer.start(server.mirror(), standalone.group::downloads, node.origins(), standalone.group.deploymentService()::servedImages);
             standalone.startIssuer(() -> issuer, server.issuer());
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());

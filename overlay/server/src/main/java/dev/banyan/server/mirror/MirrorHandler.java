@@ -20,12 +20,14 @@ final class MirrorHandler implements HttpHandler {
     private final int port;
     private final Function<Registry, RegistryClient> clients;
     private final Tags tags;
+    private final PushedRegistry pushed;
 
-    MirrorHandler(MirrorSettings settings, int port, Function<Registry, RegistryClient> clients, Tags tags) {
+    MirrorHandler(MirrorSettings settings, int port, Function<Registry, RegistryClient> clients, Tags tags, PushedRegistry pushed) {
         this.settings = settings;
         this.port = port;
         this.clients = clients;
         this.tags = tags;
+        this.pushed = pushed;
     }
 
     @Override
@@ -39,13 +41,12 @@ final class MirrorHandler implements HttpHandler {
     }
 
     private void check(HttpExchange exchange) throws IOException {
-        Optional<Registry> registry = registry(exchange);
         if (!exchange.method().equals("GET") && !exchange.isHead()) {
             ErrorResponse.send(
                     exchange,
                     Status.METHOD_NOT_ALLOWED,
                     "UNSUPPORTED",
-                    "the mirror is read-only; push to the registry");
+                    "the mirror is read-only; push to the registry, or use 'banyan image push'");
         } else if (!isAddressedAsLoopback(exchange)) {
             ErrorResponse.send(exchange, Status.FORBIDDEN, "DENIED", "address the mirror as 127.0.0.1 or localhost");
         } else if (isFromNode(exchange)) {
@@ -54,7 +55,14 @@ final class MirrorHandler implements HttpHandler {
                     Status.LOOP_DETECTED,
                     "UNSUPPORTED",
                     "request loop: a registry in banyan.mirror points to a mirror");
-        } else if (registry.isEmpty()) {
+        } else if (!pushed.serve(exchange, port)) {
+            mirror(exchange);
+        }
+    }
+
+    private void mirror(HttpExchange exchange) throws IOException {
+        Optional<Registry> registry = registry(exchange);
+        if (registry.isEmpty()) {
             ErrorResponse.send(
                     exchange, Status.NOT_FOUND, "NAME_UNKNOWN", "this registry is not listed in banyan.mirror");
         } else {

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.FetchRequests;
@@ -42,10 +43,11 @@ public final class MirrorServer implements AutoCloseable {
      * Binds the configured ports, if any, and starts serving.
      *
      * @param group downloads and shares manifests and blobs
+     * @param pushed the pushed images of a repository
      * @throws OverlayException if a port cannot be bound
      */
-    public static MirrorServer start(MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins) {
-        return start(settings, GroupDownloads.of(group), key -> group.get().cached(key), origins);
+    public static MirrorServer start(MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, Function<String, List<ServedImage>> pushed) {
+        return start(settings, GroupDownloads.of(group), key -> group.get().cached(key), origins, pushed);
     }
 
     /** @param kept finds cached content by key in the group, without contacting its origin */
@@ -53,7 +55,8 @@ public final class MirrorServer implements AutoCloseable {
             MirrorSettings settings,
             GroupDownloads fetch,
             Function<String, CompletionStage<FetchedContent>> kept,
-            FetchResources origins) {
+            FetchResources origins,
+            Function<String, List<ServedImage>> pushed) {
         MirrorServer mirror = new MirrorServer();
         if (settings.isOn()) {
             Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
@@ -63,7 +66,7 @@ public final class MirrorServer implements AutoCloseable {
                     absent -> new RegistryClient(
                             absent, origins, fetch, origins.settings().reuseAuthorization()));
             mirror.listen(
-                    "banyan-mirror", settings.allPorts(), port -> new MirrorHandler(settings, port, clients, tags));
+                    "banyan-mirror", settings.allPorts(), port -> new MirrorHandler(settings, port, clients, tags, new PushedRegistry(settings, pushed)));
         }
         if (!settings.http().isEmpty()) {
             mirror.listen(

@@ -15,18 +15,20 @@ import org.slf4j.LoggerFactory;
 /**
  * Settings of {@code banyan.mirror}.
  *
- * @param port for clients that say which registry they mean; 0 for none
+ * @param port for clients that say which registry they mean, and for pushed images; 0 for none
  * @param registries that clients may name there, by name
  * @param ports those where each stands for one registry
  * @param withoutOrigin whether cached content and the last known digests of tags are served during a registry outage
  * @param http the origins of the HTTP mirror, by port
+ * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
  */
 public record MirrorSettings(
         int port,
         SortedMap<String, Registry> registries,
         SortedMap<Integer, Registry> ports,
         boolean withoutOrigin,
-        SortedMap<Integer, MirroredOrigin> http) {
+        SortedMap<Integer, MirroredOrigin> http,
+        List<String> pushedNames) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
@@ -51,15 +53,18 @@ public record MirrorSettings(
                 ? byPort(section, "http", "https://huggingface.co", MirroredOrigin::parse)
                 : new TreeMap<>();
         int port = section.intBetween(0, PORT_MAX, "port");
-        if (port > 0 && registries.isEmpty()) {
-            throw section.bad("registries", "must list the registries to serve on port " + port + ", was empty");
+        List<String> pushedNames = section.texts("pushed-names", List.of());
+        for (String name : pushedNames) {
+            if (!name.matches("[a-z0-9_-]+[.:][a-z0-9_.:-]+(/[a-z0-9_.-]+)*")) {
+                throw section.bad("pushed-names", "must list names with their registry and without a tag, such as docker.io/team, but contains '" + name + "'");
+            }
         }
         for (int taken : http.keySet()) {
             if (taken == port || ports.containsKey(taken)) {
                 throw section.bad("http", "port " + taken + " already serves a registry; choose another port");
             }
         }
-        return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin", false), http);
+        return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin", false), http, pushedNames);
     }
 
     private static <T> SortedMap<Integer, T> byPort(

@@ -155,7 +155,7 @@ class MirrorFailureTest {
             mirror.close();
         }
         MirrorSettings settings = new MirrorSettings(
-                0, new TreeMap<>(), new TreeMap<>(Map.of(port, Registry.parse(url))), withoutOrigin, new TreeMap<>());
+                0, new TreeMap<>(), new TreeMap<>(Map.of(port, Registry.parse(url))), withoutOrigin, new TreeMap<>(), List.of());
         GroupDownloads downloads = new GroupDownloads() {
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
@@ -172,7 +172,7 @@ class MirrorFailureTest {
                 return fromGroup(FetchOptions.defaults());
             }
         };
-        mirror = MirrorServer.start(settings, downloads, key -> notShared(), origins);
+        mirror = MirrorServer.start(settings, downloads, key -> notShared(), origins, repository -> List.of());
     }
 
     private CompletionStage<FetchedContent> fromGroup(FetchOptions options) {

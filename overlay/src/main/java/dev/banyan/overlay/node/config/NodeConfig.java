@@ -150,6 +150,8 @@ public final class NodeConfig {
         Map<String, Object> defaults = new TreeMap<>();
         NodeSettings.from(Section.at(named, ROOT, defaults::put));
         new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
+        // Read by the standalone node, which the library does not know.
+        defaults.put(ROOT + ".mirror.pushed-names", List.of());
         return defaults;
     }
 

@@ -26,6 +26,8 @@ final class AdminPaths {
             DEPLOYMENT,
             DEPLOYMENT + "/history",
             DEPLOYMENT + "/environments",
+            "/v1/images",
+            "/v1/images/pushes/ID",
             "/v1/revocations",
             "/v1/state",
             "/v1/state/TABLE",
@@ -37,7 +39,7 @@ final class AdminPaths {
 
     /** GET, with the admin token. */
     static final List<String> STREAMS =
-            List.of("/v1/topics/TOPIC/messages", "/v1/topics/TOPIC/publish", "/v1/questions/TOPIC", "/v1/send");
+            List.of("/v1/topics/TOPIC/messages", "/v1/topics/TOPIC/publish", "/v1/questions/TOPIC", "/v1/send", "/v1/images/push");
 
     /** POST. */
     static final List<String> COMMANDS = List.of(
@@ -51,6 +53,7 @@ final class AdminPaths {
             DEPLOYMENT + "/verify",
             DEPLOYMENT + "/repair",
             DEPLOYMENT + "/remove",
+            "/v1/images/remove",
             "/v1/fetch",
             "/v1/preload",
             TRANSFER + "/limit",

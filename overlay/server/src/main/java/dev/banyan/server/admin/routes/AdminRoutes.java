@@ -59,6 +59,7 @@ final class AdminRoutes extends AllDirectives {
     private final FetchRoutes fetching;
     private final StateRoutes state;
     private final DeploymentRoutes deployments;
+    private final ImageRoutes images;
     private final QuestionRoutes questions;
     private final DurableRoutes durable;
     private final ConsoleRoutes console;
@@ -87,6 +88,7 @@ final class AdminRoutes extends AllDirectives {
         this.fetching = new FetchRoutes(system, deferred, backend, streams);
         this.state = new StateRoutes(settings, backend, streams);
         this.deployments = new DeploymentRoutes(backend, deferred, streams);
+        this.images = new ImageRoutes(system, backend, deferred, streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
         this.durable = new DurableRoutes(backend);
         this.console = new ConsoleRoutes(sessions);
@@ -225,6 +227,9 @@ final class AdminRoutes extends AllDirectives {
 
     private Route deployments() {
         return concat(
+                path(segment("v1").slash("images"), () -> get(() -> withoutParameters(() -> list("images", backend.images().list())))),
+                path(segment("v1").slash("images").slash("pushes").slash(segment()),
+                        push -> get(() -> withoutParameters(() -> report(backend.images().status(push))))),
                 path(
                         segment("v1").slash("deployments"),
                         () -> get(() -> inEnvironment(view -> report(deployments.list(view))))),
@@ -243,6 +248,8 @@ final class AdminRoutes extends AllDirectives {
 
     private Route deploymentCommands() {
         return concat(
+                path(segment("v1").slash("images").slash("push"), () -> get(() -> parameters(ImageRoutes.PARAMETERS, images::push))),
+                path(segment("v1").slash("images").slash("remove"), () -> post(() -> withoutParameters(() -> body(images::remove)))),
                 path(
                         segment("v1").slash("deploy"),
                         () -> post(() -> inEnvironment(view -> body(bytes -> deployments.deploy(view, bytes))))),

@@ -61,7 +61,7 @@ final class SendRoutes extends AllDirectives {
                 : handleWebSocketMessages(flow)));
     }
 
-    private static ByteString checked(ByteString part) {
+    static ByteString checked(ByteString part) {
         if (part.size() > PART_BYTES_MAX) {
             throw new BadRequestException(
                     "a message exceeds " + PART_BYTES_MAX + " bytes; split the content into smaller messages");

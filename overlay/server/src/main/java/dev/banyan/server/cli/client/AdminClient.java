@@ -174,4 +174,8 @@ public final class AdminClient {
     public DeploymentClient deployments() {
         return new DeploymentClient(connection);
     }
+
+    public ImageClient images() {
+        return new ImageClient(connection);
+    }
 }

@@ -42,7 +42,7 @@ public final class HelpText implements IHelpSectionRenderer {
         return String.join(System.lineSeparator(), lines) + System.lineSeparator();
     }
 
-    /** Fits one screen, so it has no blank lines between groups and only names the global options. */
+    /** Fits one screen, so it has no blank lines and only names the global options. */
     private List<String> overview(CommandHelp root) {
         List<String> lines = new ArrayList<>();
         String options = root.globalOptions().stream()
@@ -59,7 +59,6 @@ public final class HelpText implements IHelpSectionRenderer {
                             .toList()),
                     termWidth));
         }
-        lines.add("");
         lines.addAll(exitCodes(root));
         lines.addAll(Wrapping.paragraph("Run '" + root.name() + " COMMAND --help' for options and examples.", width));
         return lines;

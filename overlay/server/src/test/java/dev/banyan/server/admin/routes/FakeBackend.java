@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
@@ -562,6 +563,14 @@ final class FakeBackend implements AdminBackend {
         return (Deployments) Proxy.newProxyInstance(
                 Deployments.class.getClassLoader(), new Class<?>[] {Deployments.class}, (proxy, method, arguments) -> {
                     throw new OverlayException("there is no such deployment");
+                });
+    }
+
+    @Override
+    public ImageBackend images() {
+        return (ImageBackend) Proxy.newProxyInstance(
+                ImageBackend.class.getClassLoader(), new Class<?>[] {ImageBackend.class}, (proxy, method, arguments) -> {
+                    throw new OverlayException("there is no such image");
                 });
     }
 }

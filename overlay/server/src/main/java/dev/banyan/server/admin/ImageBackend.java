@@ -1,0 +1,33 @@
+package dev.banyan.server.admin;
+
+import java.util.concurrent.CompletionStage;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
+import java.util.List;
+import dev.banyan.server.admin.json.ImageLine;
+/** The pushed images of a node's group. Thread-safe. A refused request fails with an {@code OverlayException}. */
+public interface ImageBackend {
+    /** An archive that arrives in parts. Its methods block. */
+    interface Upload {
+        /** Stores the next part. */
+        void append(byte[] part);
+
+        /** Verifies the images and records their tags. */
+        PushReport finish();
+
+        /** Deletes the temporary files. Idempotent. */
+        void close();
+    }
+
+    /** Prepares a push. */
+    Upload upload(ImageRequest request);
+
+    /** By repository, the newest first. */
+    List<ImageLine> list();
+
+    /** Asks the members about the push with this ID. */
+    CompletionStage<PushReport> status(String push);
+
+    /** Removes a tag, a digest or all tags of a repository, and returns what was removed. */
+    CompletionStage<List<ImageLine>> remove(String image, boolean allTags);
+}

@@ -1,0 +1,91 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.AdminBackend;
+import java.nio.charset.StandardCharsets;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import java.util.OptionalInt;
+import dev.banyan.overlay.DeployOptions;
+import java.util.concurrent.CompletableFuture;
+import java.util.Set;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.Selector;
+import java.util.Map;
+import dev.banyan.server.admin.json.ImageRequest;
+import java.util.Optional;
+import dev.banyan.server.admin.ImageBackend;
+import java.util.concurrent.Executor;
+import java.util.List;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.NotUsed;
+/** Handles the requests about pushed images. Archives arrive over a WebSocket, as in {@link SendRoutes}. */
+final class ImageRoutes extends AllDirectives {
+    static final List<String> PARAMETERS = List.of("tags", "image", RequestBody.WHERE, "keep", "pin", "maxFailures");
+
+    private final Executor blocking;
+    private final AdminBackend backend;
+    private final DeferredResponses deferred;
+    private final OpenStreams streams;
+
+    ImageRoutes(ActorSystem<?> system, AdminBackend backend, DeferredResponses deferred, OpenStreams streams) {
+        this.blocking = system.dispatchers().lookup(DispatcherSelector.blocking());
+        this.backend = backend;
+        this.deferred = deferred;
+        this.streams = streams;
+    }
+
+    Route push(Map<String, List<String>> parameters) {
+        ImageBackend.Upload upload = backend.images().upload(request(new QueryParameters(parameters)));
+        Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
+                .foldAsync(upload, (same, part) -> CompletableFuture.runAsync(() -> same.append(part.toArray()), blocking).thenApply(done -> same))
+                .mapAsync(1, complete -> CompletableFuture.supplyAsync(complete::finish, blocking))
+                .<Object>map(report -> Map.of("pushed", report))
+                .recover(OpenStreams.<Object>failed(UploadReport::error))
+                .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
+                .watchTermination((value, ended) -> {
+                    ended.whenCompleteAsync((done, failure) -> upload.close(), blocking);
+                    return streams.counted(value, ended);
+                });
+        return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
+    }
+
+    private static ImageRequest request(QueryParameters given) {
+        Optional<Integer> keep = given.positive("keep");
+        if (keep.orElse(1) > ImageCatalog.KEEP_MAX) {
+            throw new BadRequestException("the parameter 'keep' must be at most " + ImageCatalog.KEEP_MAX);
+        }
+        return new ImageRequest(
+                given.text("tags").map(tags -> List.of(tags.split(",", -1))).orElse(List.of()),
+                given.text("image").orElse(""),
+                RequestBody.selector(given.values()).map(ImageRoutes::recordable).orElse(""),
+                keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
+                Boolean.parseBoolean(given.choice("pin", "false", "true")),
+                given.positive("maxFailures").orElse(0));
+    }
+
+    private static String recordable(Selector selector) {
+        try {
+            return DeployOptions.defaults().withSelector(selector).selector().orElseThrow().toString();
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    Route remove(byte[] body) {
+        String form = "; send {\"image\": \"shop:1.2\"}, or {\"image\": \"shop\", \"allTags\": true}";
+        JsonNode object = RequestBody.object(body, Set.of("image", "allTags"), form);
+        String image = RequestBody.text(object, "image", form);
+        boolean allTags = RequestBody.flag(object, "allTags", form);
+        if (allTags && image.matches(".*:[^/]*")) {
+            throw new BadRequestException("to remove all tags, name the repository without a tag or digest");
+        }
+        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
+                backend.images().remove(image, allTags).thenApply(removed -> Map.of("images", removed)), ErrorResponses::ofFailure))));
+    }
+}

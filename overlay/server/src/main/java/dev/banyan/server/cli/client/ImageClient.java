@@ -1,0 +1,95 @@
+package dev.banyan.server.cli.client;
+
+import java.util.Arrays;
+import java.io.IOException;
+import java.util.Map;
+import java.io.OutputStream;
+import org.jspecify.annotations.Nullable;
+import dev.banyan.server.admin.json.ImageRequest;
+import java.io.BufferedOutputStream;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.json.ImageLine;
+import java.util.List;
+import dev.banyan.server.cli.Json;
+/** The admin API calls for pushed images. See {@link AdminClient} for threads and errors. */
+public final class ImageClient {
+    private static final int PART_BYTES = 256 * 1024;
+
+    private final AdminConnection connection;
+
+    /** A tar archive. */
+    @FunctionalInterface
+    public interface Archive {
+        /** Writes all of it. */
+        void writeTo(OutputStream out) throws IOException;
+    }
+
+    record Listed(List<ImageLine> images) {}
+
+    record Uploaded(@Nullable PushReport pushed, @Nullable String error) {}
+
+    ImageClient(AdminConnection connection) {
+        this.connection = connection;
+    }
+
+    /**
+     * Uploads an archive, and returns when the node has recorded its tags.
+     *
+     * @param name describes the archive in error messages
+     */
+    public PushReport push(Archive archive, String name, ImageRequest request) {
+        String target = "/v1/images/push?pin=" + request.pin()
+                + parameter("tags", String.join(",", request.tags()))
+                + parameter("image", request.image())
+                + parameter("where", request.selector())
+                + (request.keep().isPresent() ? "&keep=" + request.keep().getAsInt() : "")
+                + (request.maxFailures() > 0 ? "&maxFailures=" + request.maxFailures() : "");
+        MessageSocket.Messages parts = sink -> {
+            OutputStream out = new BufferedOutputStream(streamTo(sink), PART_BYTES);
+            archive.writeTo(out);
+            out.flush();
+        };
+        return MessageSocket.send(connection, target, parts, ImageClient::result, "cannot push " + name);
+    }
+
+    private static String parameter(String name, String value) {
+        return value.isEmpty() ? "" : "&" + name + "=" + UrlText.encoded(value);
+    }
+
+    private static OutputStream streamTo(MessageSocket.Sink sink) {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                sink.accept(new byte[] {(byte) value});
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                for (int from = offset; from < offset + length; from += PART_BYTES) {
+                    sink.accept(Arrays.copyOfRange(bytes, from, Math.min(from + PART_BYTES, offset + length)));
+                }
+            }
+        };
+    }
+
+    private static @Nullable PushReport result(String json) throws IOException {
+        Uploaded report = Json.read(json, Uploaded.class);
+        if (report.error() != null) {
+            throw new IOException(report.error());
+        }
+        return report.pushed();
+    }
+
+    public List<ImageLine> list() {
+        return connection.get("/v1/images", Listed.class).images();
+    }
+
+    public PushReport status(String push) {
+        return connection.get("/v1/images/pushes/" + UrlText.segment(push), PushReport.class);
+    }
+
+    /** Returns the removed images. */
+    public List<ImageLine> remove(String image, boolean allTags) {
+        return connection.postDeferred("/v1/images/remove", Map.of("image", image, "allTags", allTags), Listed.class).images();
+    }
+}

@@ -1,0 +1,76 @@
+package dev.banyan.server.image;
+
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.ImageCommands;
+import java.util.concurrent.CompletionStage;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.server.admin.json.PushReport;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import dev.banyan.server.mirror.PushedName;
+import dev.banyan.server.admin.json.ImageLine;
+import java.util.UUID;
+import dev.banyan.server.admin.ImageBackend;
+import java.util.List;
+/** Executes the admin API's requests about pushed images. Thread-safe. */
+public final class NodeImages implements ImageBackend {
+    private final ImageCommands commands;
+    private final Path uploads;
+
+    /** Deletes the uploads that an earlier run has left in the state directory. */
+    public NodeImages(ImageCommands commands, Path stateDirectory) {
+        this.commands = commands;
+        this.uploads = stateDirectory.resolve("image-uploads");
+        ImageUpload.delete(uploads);
+    }
+
+    @Override
+    public Upload upload(ImageRequest request) {
+        ImageCommands.Options options = new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
+        return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, archive -> {
+            ImageCommands.Result result = commands.push(archive.sources(), options).join();
+            return new PushReport(lines(result.added()), lines(result.expired()), archive.notes(), List.of());
+        });
+    }
+
+    @Override
+    public List<ImageLine> list() {
+        return lines(commands.catalog().all());
+    }
+
+    @Override
+    public CompletionStage<PushReport> status(String push) {
+        List<PushedImage> images = push.matches("[0-9a-f]{16}") ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(push)) : List.of();
+        if (images.isEmpty()) {
+            throw new OverlayException("the push is unknown, or another command has repeated or removed it; see 'banyan image list'");
+        }
+        return commands.states(images).thenApply(states -> new PushReport(lines(images), List.of(), List.of(),
+                states.entrySet().stream()
+                        .map(one -> new PushReport.Member(one.getKey(), one.getValue().kind().name(), one.getValue().detail()))
+                        .toList()));
+    }
+
+    @Override
+    public CompletionStage<List<ImageLine>> remove(String image, boolean allTags) {
+        try {
+            PushedName name = PushedName.parse(image);
+            ImageCatalog before = commands.catalog();
+            return commands.remove(name.repository(), allTags ? "" : name.reference()).thenApply(removed -> lines(removed, before));
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private List<ImageLine> lines(List<PushedImage> images) {
+        return lines(images, commands.catalog());
+    }
+
+    private static List<ImageLine> lines(List<PushedImage> images, ImageCatalog catalog) {
+        return images.stream()
+                .map(image -> new ImageLine(image.repository(), image.tag(), image.digest(), image.content().streamBytes(), image.selector(),
+                        image.pinned(), catalog.isReplaced(image), HexFormat.of().toHexDigits(image.push().id()), image.push().author(), image.push().millis()))
+                .toList();
+    }
+}

@@ -1,0 +1,48 @@
+package dev.banyan.server.mirror;
+
+import java.util.function.Function;
+import dev.banyan.server.http.HttpExchange;
+import java.util.Locale;
+import java.io.IOException;
+import dev.banyan.overlay.deploy.ServedImage;
+import java.util.Optional;
+import java.util.List;
+/**
+ * Routes the requests for pushed images. The node is their registry: they are served on {@code banyan.mirror.port} to requests that name no other one, and
+ * under the name of another registry only if {@code banyan.mirror.pushed-names} says so.
+ *
+ * @param images those of a repository that this member is to serve, the newest first
+ */
+record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage>> images) {
+    /** Returns false if nothing was sent, because the request is for a mirrored registry. */
+    boolean serve(HttpExchange exchange, int port) throws IOException {
+        Optional<String> registry = Optional.ofNullable(settings.ports().get(port))
+                .map(Registry::name)
+                .or(() -> Pull.namespace(exchange).map(name -> name.toLowerCase(Locale.ROOT)))
+                .filter(name -> !name.equals("localhost:" + port) && !name.equals("127.0.0.1:" + port));
+        Optional<RegistryPath> path = RegistryPath.parse(exchange.uri().getPath());
+        if (registry.isPresent()) {
+            return path.isPresent() && isOverridden(registry.get(), path.get()) && pull(exchange, registry.get(), path.get()).serve();
+        }
+        exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
+        if (exchange.uri().getPath().matches("/v2/?")) {
+            exchange.respond(Status.OK, 0);
+            return true;
+        }
+        if (path.isPresent() && !pull(exchange, "localhost", path.get()).serve()) {
+            ErrorResponse.send(exchange, Status.NOT_FOUND, new PushedName(path.get().name(), path.get().reference())
+                    + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'");
+        }
+        return path.isPresent();
+    }
+
+    /** A list of only the pushed tags would hide those of the registry. */
+    private boolean isOverridden(String registry, RegistryPath path) {
+        return !path.kind().equals(PushedPull.TAGS)
+                && settings.pushedNames().stream().anyMatch(prefix -> (registry + "/" + path.name() + "/").startsWith(prefix + "/"));
+    }
+
+    private PushedPull pull(HttpExchange exchange, String registry, RegistryPath path) {
+        return new PushedPull(exchange, path, images.apply(PushedName.repositoryOf(registry, path.name())));
+    }
+}

@@ -1,0 +1,218 @@
+package dev.banyan.server.cli.image;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import java.net.http.HttpResponse;
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.stream.IntStream;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.server.image.TestArchive;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.Arrays;
+import java.net.URI;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.FreePorts;
+import dev.banyan.server.cli.identity.TokenCluster;
+import java.net.http.HttpClient;
+import org.junit.jupiter.api.BeforeAll;
+import java.util.concurrent.FutureTask;
+import dev.banyan.server.cli.identity.TokenCluster.Run;
+import static org.awaitility.Awaitility.await;
+/** The issuer and {@code ci} push to {@code web} and {@code db}, which have a mirror. Only {@code web} follows {@code ci}. */
+@Tag("long")
+class ImagePushTest {
+    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final byte[] BASE = TestArchive.json("base".repeat(100_000));
+    private static final int WEB = FreePorts.next();
+    private static final int DB = FreePorts.next();
+
+    @TempDir
+    static Path root;
+
+    private static TokenCluster nodes;
+
+    @BeforeAll
+    static void start() throws IOException {
+        nodes = new TokenCluster(root).init("--deploy-from", "issuer,ci");
+        for (String name : List.of("ci", "web", "db")) {
+            nodes.join(nodes.token("--name", name), name).succeeds();
+        }
+        startCi();
+        startWeb();
+        nodes.start("db", "banyan.labels.role=db", "banyan.mirror.port=" + DB, "banyan.deploy.from=[issuer]");
+        awaitMembers();
+    }
+
+    private static void startCi() {
+        nodes.start("ci", "banyan.labels.role=ci", "banyan.bulk.receive-directory=\"\"");
+    }
+
+    private static void startWeb() {
+        String program = "[\"/usr/bin/touch\", \"" + root.resolve("ran") + "\"]";
+        nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + WEB, "banyan.mirror.pushed-names=[\"registry.invalid/team\"]",
+                "banyan.receive.hook-from=[ci]", "banyan.receive.hook=" + program, "banyan.receive.health-check=" + program);
+    }
+
+    private static void awaitMembers() {
+        for (String name : List.of("issuer", "ci")) {
+            await().untilAsserted(() -> assertThat(json(nodes.at(name, "members", "--json")))
+                    .filteredOn(member -> member.path("labelsKnown").asBoolean()).hasSize(4));
+        }
+    }
+
+    @AfterAll
+    static void stop() {
+        nodes.close();
+        assertThat(root.resolve("ran")).as("the trace of a hook or health check").doesNotExist();
+        assertThat(nodes.directory("issuer").resolve("state/image-uploads")).isEmptyDirectory();
+    }
+
+    private static JsonNode json(Run run) throws IOException {
+        return new ObjectMapper().readTree(run.succeeds().out());
+    }
+
+    private static String digest(Run run) throws IOException {
+        return json(run).at("/images/0/digest").asText();
+    }
+
+    private static Run push(String node, String names, String content, String... options) throws IOException {
+        TestArchive archive = TestArchive.oci(List.of(names.split(",", -1)), BASE, TestArchive.json(content));
+        return push(node, Files.write(Files.createTempFile(root, "image", ".tar"), archive.tar()), options);
+    }
+
+    private static Run push(String node, Path file, String... options) {
+        return nodes.at(node, Stream.concat(Stream.of("image", "push", file.toString(), "--json", "--timeout", "3m"), Stream.of(options)).toArray(String[]::new));
+    }
+
+    private static HttpResponse<byte[]> get(int port, String path, String... range) throws Exception {
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v2/" + path));
+        Stream.of(range).forEach(value -> request.header("Range", value));
+        return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofByteArray());
+    }
+
+    /** The digest of a manifest, or the status of the error. */
+    private static String resolve(int port, String repository, String reference) throws Exception {
+        HttpResponse<byte[]> response = get(port, repository + "/manifests/" + reference);
+        return response.statusCode() == 200 ? Sha256.of(response.body()) : String.valueOf(response.statusCode());
+    }
+
+    private static List<Path> stored(String repository) throws IOException {
+        try (Stream<Path> names = Files.list(nodes.directory("web").resolve("received"))) {
+            return names.filter(path -> path.getFileName().toString().startsWith("banyan-image-" + repository + "-")).sorted().toList();
+        }
+    }
+
+    private static Path baseLayer(String repository) throws IOException {
+        return stored(repository).get(0).resolve("blobs/sha256/" + Sha256.hex(BASE)).toRealPath();
+    }
+
+    @Test
+    void aTagMovesAndItsEarlierImageStaysByDigestUntilItExpires() throws Exception {
+        String first = digest(push("issuer", "shop", "1", "--keep", "2"));
+        Path firstBase = baseLayer("shop");
+        String second = digest(push("issuer", "shop", "2"));
+        assertThat(resolve(DB, "shop", "latest")).isEqualTo(second);
+        assertThat(resolve(DB, "shop", first)).isEqualTo(first);
+        assertThat(baseLayer("shop")).isNotEqualTo(firstBase);
+        assertThat(Files.isSameFile(firstBase, baseLayer("shop"))).isTrue();
+        assertThat(get(WEB, "shop/blobs/" + Sha256.of(BASE), "bytes=1-3").body()).asString().isEqualTo("ase");
+        assertThat(get(WEB, "other/blobs/" + Sha256.of(BASE)).statusCode()).isEqualTo(404);
+        assertThat(nodes.at("web", "image", "list", "shop").succeeds().out()).contains("(was latest)");
+        assertThat(nodes.at("web", "image", "status", "shop").succeeds().out()).contains("2 ready: db, web");
+
+        assertThat(json(push("issuer", "shop:3", "3")).at("/expired/0/digest").asText()).isEqualTo(first);
+        assertThat(resolve(WEB, "shop", first)).isEqualTo("404");
+
+        nodes.at("ci", "image", "remove", "shop").fails("does not name ci on db");
+        nodes.at("issuer", "image", "remove", "shop", "--all-tags").succeeds();
+        assertThat(resolve(WEB, "shop", "3")).isEqualTo("404");
+        await().until(() -> stored("shop").isEmpty());
+    }
+
+    @Test
+    void concurrentPushesOfOneRepositoryKeepAllTagsAndSelectors() throws Exception {
+        FutureTask<Run> other = new FutureTask<>(() -> push("ci", "api:a,api:latest", "a", "--where", "role=web"));
+        new Thread(other).start();
+        String forDb = digest(push("issuer", "api:b,api:latest", "b", "--where", "role=db"));
+        String forWeb = digest(other.get());
+        assertThat(resolve(WEB, "api", "latest")).isEqualTo(forWeb);
+        assertThat(resolve(DB, "api", "latest")).isEqualTo(forDb);
+        assertThat(get(WEB, "api/tags/list").body()).asString().contains("[\"a\",\"latest\"]");
+
+        nodes.at("issuer", "image", "remove", "api:a").succeeds();
+        assertThat(resolve(WEB, "api", "a")).isEqualTo("404");
+    }
+
+    @Test
+    void saysWhichSettingAMemberLacksAndChangesNothing() throws Exception {
+        push("ci", "refused", "1").fails("db (banyan.deploy.from does not name ci");
+        push("issuer", "refused", "1", "--where", "role=ci").fails("ci (banyan.bulk.receive-directory is not set");
+        push("ci", "refused", "1", "--where", "role!=db").fails("issuer (banyan.mirror.port is not set");
+        push("issuer", "refused", "1", "--where", "role=none").fails("matches role=none");
+        push("issuer", Files.createFile(root.resolve("empty.tar"))).fails("it is empty");
+        assertThat(json(nodes.at("issuer", "image", "list", "refused", "--json"))).isEmpty();
+
+        String digest = digest(push("ci", "refused", "1", "--max-failures", "1"));
+        assertThat(resolve(WEB, "refused", "latest")).isEqualTo(digest);
+        assertThat(resolve(DB, "refused", digest)).isEqualTo("404");
+    }
+
+    @Test
+    void replacesTheImageOfARegistryOnlyWhereTheMemberHasOptedIn() throws Exception {
+        String digest = digest(push("issuer", "registry.invalid/team/app:1,registry.invalid/teams/app:1", "1"));
+        assertThat(resolve(WEB, "team/app", "1?ns=registry.invalid")).isEqualTo(digest);
+        assertThat(resolve(WEB, "teams/app", "1?ns=registry.invalid")).isEqualTo("404");
+        assertThat(resolve(DB, "team/app", "1?ns=registry.invalid")).isEqualTo("404");
+        assertThat(resolve(DB, "registry.invalid/team/app", "1")).isEqualTo(digest);
+    }
+
+    @Test
+    void neitherASentDirectoryNorAModifiedLayerIsServed() throws Exception {
+        String digest = digest(push("issuer", TestArchive.oci(List.of("safe"), BASE).writeDirectory(root.resolve("layout"))));
+        Path alike = TestArchive.oci(List.of("safe")).writeDirectory(root.resolve(stored("safe").get(0).getFileName()));
+        assertThat(nodes.at("issuer", "send", alike.toString(), "--to", "web").exitCode()).isOne();
+        nodes.at("issuer", "deploy", alike.toString()).fails("banyan image");
+        assertThat(resolve(WEB, "safe", "latest")).isEqualTo(digest);
+
+        Files.write(baseLayer("safe"), new byte[BASE.length]);
+        String path = "safe/blobs/" + Sha256.of(BASE);
+        assertThatThrownBy(() -> get(WEB, path)).isInstanceOf(IOException.class);
+        await().ignoreExceptions().until(() -> Arrays.equals(get(WEB, path).body(), BASE));
+    }
+
+    @Test
+    void tagsSurviveARestartAndAPusherThatHasLostItsState() throws Exception {
+        String first = digest(push("ci", "fresh:1", "1", "--where", "role=web"));
+        nodes.stop("ci");
+        nodes.stop("web");
+        RecursiveDelete.delete(nodes.directory("ci").resolve("state/records"));
+        RecursiveDelete.delete(nodes.directory("ci").resolve("state/deployed"));
+        startWeb();
+        startCi();
+        awaitMembers();
+        String second = digest(push("ci", "fresh:2", "2", "--where", "role=web"));
+        assertThat(resolve(WEB, "fresh", "1")).isEqualTo(first);
+        assertThat(resolve(WEB, "fresh", "2")).isEqualTo(second);
+    }
+
+    @Test
+    @Tag("extended")
+    void servesMoreRepositoriesThanANodeHasRecords() throws Exception {
+        String names = IntStream.range(0, 350).mapToObj(index -> "many" + index % 70 + ":" + index).collect(Collectors.joining(","));
+        String digest = digest(push("issuer", names, "1"));
+        for (int index = 0; index < 350; index++) {
+            assertThat(resolve(WEB, "many" + index % 70, String.valueOf(index))).isEqualTo(digest);
+        }
+    }
+}
