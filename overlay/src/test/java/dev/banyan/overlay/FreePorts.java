@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -13,12 +14,18 @@ public final class FreePorts {
     private static final int FROM = 20_000;
     private static final int TO = 30_000;
 
-    private FreePorts() {}
+/** Some users also listen on the following ports. */
+private static final int STRIDE = 13;
+
+    /** A port that was handed out is still free until its user listens, so ports are taken in sequence. */
+private static final AtomicInteger COUNT = new AtomicInteger(ThreadLocalRandom.current().nextInt(TO - FROM));
+
+private FreePorts() {}
 
     /** One on which nobody listens. */
     public static int next() {
         while (true) {
-            int port = ThreadLocalRandom.current().nextInt(FROM, TO);
+            int port = FROM + COUNT.getAndIncrement() * STRIDE % (TO - FROM);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
                 return socket.getLocalPort();
             } catch (IOException e) {

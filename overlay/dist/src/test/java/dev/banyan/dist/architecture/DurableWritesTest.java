@@ -62,8 +62,8 @@ class DurableWritesTest {
     }
 
     @Test
-    void onlyTheCacheSkipsTheSync() {
-        assertThat(users(AtomicFile.class, "writeUnsynced")).containsOnly("CacheLabels", "DigestFile");
+    void onlyCachesSkipTheSync() {
+        assertThat(users(AtomicFile.class, "writeUnsynced")).containsOnly("CacheLabels", "DigestFile", "DownloadHistory", "SentVersions");
     }
 
     /** The top-level classes that call or refer to the matching methods. */

@@ -27,7 +27,7 @@ class PackageDirectionTest {
     private static final List<String> FEATURES = List.of(
             "overlay.deploy..",
             "overlay.transfers..",
-            "overlay.fetch..",
+            "overlay.patch..", "overlay.fetch..",
             "overlay.release..",
             "overlay.topic..",
             "overlay.topicstore..",
@@ -283,9 +283,10 @@ class PackageDirectionTest {
                         "tree.protocol",
                         "tree.attach"),
                 Part.of("overlay.group.survey", "overlay", "overlay.link", "overlay.membership", "tree.."),
-                Part.of(
+                Part.of("overlay.patch", "overlay", "overlay.bulk..", "overlay.fetch.cache", "overlay.group", "overlay.group.core", "overlay.link", "overlay.release.manifest", "overlay.release.store", "overlay.state", "overlay.state.core", "overlay.transfers", "tree.protocol"),
+Part.of(
                         "overlay.member",
-                        "overlay",
+                        "overlay", "overlay.patch",
                         "overlay.bulk",
                         "overlay.bulk.coordinator",
                         "overlay.bulk.disk",
