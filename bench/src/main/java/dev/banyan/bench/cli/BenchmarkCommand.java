@@ -55,8 +55,9 @@ abstract class BenchmarkCommand<O, R> implements Runnable {
     }
 
     private R measureWatched(O options) {
-        try (ProgressWatcher watcher = new ProgressWatcher(console, "bench " + spec.name())) {
-            watcher.note("bench " + spec.name() + " takes about " + minutes(expected(options))
+        String name = spec.qualifiedName().replaceFirst("^banyan ", "");
+        try (ProgressWatcher watcher = new ProgressWatcher(console, name)) {
+            watcher.note(name + " takes about " + minutes(expected(options))
                     + " on an otherwise idle machine");
             return measure(options, watcher);
         } catch (BenchException e) {

@@ -36,7 +36,8 @@ import picocli.CommandLine.Option;
             "sudo banyan bench distribute --members 23 --sites 3 --rate 50mbit --size 64MiB",
             "# Compare edge nodes with core nodes",
             "sudo banyan bench distribute --contestants banyan,edge"
-        })
+        },
+        subcommands = RebuiltBenchCommand.class)
 final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, DistributeReport> {
     /** For the processes of a contestant. */
     private static final double START_SECONDS = 10;

@@ -1,7 +1,7 @@
 package dev.banyan.bench.distribute;
 
+import java.util.function.Function;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -51,11 +51,15 @@ public enum Contestant {
      * @throws IllegalArgumentException naming those there are
      */
     public static Contestant of(String label) {
-        return Arrays.stream(values())
-                .filter(contestant -> contestant.label.equals(label))
+        return choose(List.of(values()), Contestant::label, label);
+    }
+
+    static <T> T choose(List<T> all, Function<T, String> labelOf, String label) {
+        return all.stream()
+                .filter(contestant -> labelOf.apply(contestant).equals(label))
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException("--contestants must be chosen from "
-                        + Arrays.stream(values()).map(Contestant::label).collect(Collectors.joining(", ")) + ", was "
+                        + all.stream().map(labelOf).collect(Collectors.joining(", ")) + ", was "
                         + label));
     }
 }

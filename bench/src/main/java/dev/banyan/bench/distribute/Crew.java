@@ -146,7 +146,9 @@ abstract class Crew {
     /** Checks and removes the copies. */
     final void clear(Path file, Path named) {
         for (int i = 1; i < hosts.size(); i++) {
-            check(file, directory(i).resolve(named.getFileName()));
+            Path copy = directory(i).resolve(named.getFileName());
+            check(file, copy);
+            delete(copy);
         }
         ended();
         delete(named);
@@ -173,7 +175,7 @@ abstract class Crew {
         }
     }
 
-    private static void check(Path file, Path copy) {
+    static void check(Path file, Path copy) {
         try {
             long differs = Files.mismatch(file, copy);
             if (differs >= 0) {
@@ -182,7 +184,6 @@ abstract class Crew {
         } catch (IOException e) {
             throw new BenchException("cannot compare " + copy + ": " + e, e);
         }
-        delete(copy);
     }
 
     private static void delete(Path file) {

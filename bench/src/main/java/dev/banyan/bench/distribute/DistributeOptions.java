@@ -31,7 +31,7 @@ public record DistributeOptions(
         int runs,
         int warmUpsMax,
         int sites) {
-    private static final int MEMBERS_MAX = 64;
+    static final int MEMBERS_MAX = 64;
     private static final int QUARTER = 4;
     static final int RUNS_MAX = 100;
     private static final long RATE_MIN = 1_000_000;
@@ -61,14 +61,18 @@ public record DistributeOptions(
         if (slowQuarter && members < QUARTER) {
             throw new IllegalArgumentException("--slow-quarter requires at least 4 --members, was " + members);
         }
-        if (rate.bitsPerSecond() < RATE_MIN || rate.bitsPerSecond() > RATE_MAX) {
-            throw new IllegalArgumentException("--rate must be 1mbit to 10gbit, was " + rate);
-        }
+        requireRate(rate);
         if (delay.isNegative() || delay.compareTo(DELAY_MAX) > 0) {
             throw new IllegalArgumentException("--delay must be 0s to 1s, was " + delay.toMillis() + "ms");
         }
         if (contestants.isEmpty() || contestants.stream().distinct().count() < contestants.size()) {
             throw new IllegalArgumentException("--contestants must name at least one system, without duplicates");
+        }
+    }
+
+    static void requireRate(BitRate rate) {
+        if (rate.bitsPerSecond() < RATE_MIN || rate.bitsPerSecond() > RATE_MAX) {
+            throw new IllegalArgumentException("--rate must be 1mbit to 10gbit, was " + rate);
         }
     }
 

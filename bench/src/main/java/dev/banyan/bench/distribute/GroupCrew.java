@@ -17,7 +17,7 @@ import java.util.Map;
 import java.util.stream.IntStream;
 
 /** Nodes of a group. */
-final class GroupCrew extends Crew {
+class GroupCrew extends Crew {
     private static final Duration TREE_TIME = Duration.ofMinutes(3);
     /** So many join at a time: where dozens do at once, on few processors, they take each other for dead. */
     private static final int JOINING_MAX = 4;
@@ -96,7 +96,7 @@ final class GroupCrew extends Crew {
         return MemberPart.start(hosts.get(host), name(host), seeds, settings(host), PATIENCE);
     }
 
-    private Map<String, Object> settings(int host) {
+    Map<String, Object> settings(int host) {
         String address = network.address(host);
         Map<String, Object> settings = new LinkedHashMap<>();
         settings.put("banyan.security.insecure", "on");

@@ -27,7 +27,15 @@ class BenchmarkDefaultsTest {
     @ParameterizedTest
     @MethodSource("benchmarks")
     void withoutOptionsABenchmarkEndsWithinFiveMinutes(BenchmarkCommand<?, ?> benchmark) {
-        new CommandLine(benchmark).setCaseInsensitiveEnumValuesAllowed(true).parseArgs();
+        CommandLine.IFactory subcommands = new CommandLine.IFactory() {
+            @Override
+            public <K> K create(Class<K> type) throws Exception {
+                return type == RebuiltBenchCommand.class
+                        ? type.cast(new RebuiltBenchCommand(RecordedConsole.piped().console()))
+                        : CommandLine.defaultFactory().create(type);
+            }
+        };
+        new CommandLine(benchmark, subcommands).setCaseInsensitiveEnumValuesAllowed(true).parseArgs();
 
         assertThat(usualTime(benchmark)).isBetween(Duration.ofSeconds(30), Duration.ofMinutes(5));
     }

@@ -1,5 +1,6 @@
 package dev.banyan.bench.live.member;
 
+import dev.banyan.overlay.Metric;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Group;
@@ -83,6 +84,11 @@ public final class BenchMember implements AutoCloseable {
                 .ended()
                 .whenComplete((ended, error) ->
                         System.err.println("the listener of received files ended: " + (error == null ? "" : error)));
+    }
+
+    /** Returns the node's current metrics. */
+    public List<Metric> metrics() {
+        return await(overlay.metrics(), "reading the metrics");
     }
 
     /** Where the node stands. */

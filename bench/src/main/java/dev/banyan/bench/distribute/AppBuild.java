@@ -1,0 +1,145 @@
+package dev.banyan.bench.distribute;
+
+import dev.banyan.overlay.digest.Sha256;
+import java.util.List;
+import java.util.stream.Stream;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Random;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.CRC32;
+import java.util.zip.ZipOutputStream;
+import java.util.zip.ZipEntry;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.io.OutputStream;
+import java.io.ByteArrayOutputStream;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.FileSystems;
+import java.net.URI;
+import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.live.Wire;
+/**
+ * One build of a generated application: a fat jar of the JDK's classes, and an image with that jar in a gzip layer. Builds differ in one class and in
+ * the timestamp of every entry. The nested library jars stay the same.
+ *
+ * @param image the manifest, the configuration and the layer, each named by its SHA-256
+ */
+record AppBuild(Path jar, List<Path> image) {
+    static final String JAR = "app.jar";
+    /** The share of the application's own classes in a fat jar of Banyan. */
+    private static final double OWN_SHARE = 0.07;
+
+    private static final int LIBRARY_BYTES = 1 << 20;
+    private static final int GROWTH_BYTES = 23;
+    private static final Instant LIBRARY_TIME = Instant.parse("2025-01-01T00:00:00Z");
+    private static final Duration BUILD_INTERVAL = Duration.parse("P1DT1H1M2S");
+
+    Path layer() {
+        return image.get(2);
+    }
+
+    /** Writes the build with this number, from 1, into a new subdirectory. */
+    static AppBuild write(Path parent, int number, long sizeBytes, long changedBytes) throws IOException {
+        Path directory = Files.createDirectory(parent.resolve("build-" + number));
+        Instant time = LIBRARY_TIME.plus(BUILD_INTERVAL.multipliedBy(number));
+        // The class also grows, which shifts all later entries.
+        byte[] changed = new byte[Math.toIntExact(changedBytes) + number * GROWTH_BYTES];
+        new Random(number).nextBytes(changed);
+        Path jar = Files.write(directory.resolve(JAR), fatJar(sizeBytes, changed, time));
+        Files.setLastModifiedTime(jar, FileTime.from(time));
+
+        Path tar = directory.resolve("layer.tar");
+        Shell.run("tar", "-cf", tar.toString(), "-C", directory.toString(), JAR);
+        ByteArrayOutputStream compressed = new ByteArrayOutputStream();
+        MessageDigest diffId = Sha256.create();
+        try (OutputStream out = new DigestOutputStream(new GZIPOutputStream(compressed), diffId)) {
+            Files.copy(tar, out);
+        }
+        Files.delete(tar);
+        Path layer = blob(directory, compressed.toByteArray());
+        ObjectNode settings = Wire.object().put("architecture", "amd64").put("os", "linux");
+        settings.putObject("rootfs").put("type", "layers").putArray("diff_ids").add(Sha256.text(diffId.digest()));
+        Path config = blob(directory, settings.toString().getBytes(StandardCharsets.UTF_8));
+        ObjectNode manifest = Wire.object().put("schemaVersion", 2);
+        describe(manifest.putObject("config"), "config.v1+json", config);
+        describe(manifest.putArray("layers").addObject(), "layer.v1.tar+gzip", layer);
+        return new AppBuild(jar, List.of(blob(directory, manifest.toString().getBytes(StandardCharsets.UTF_8)), config, layer));
+    }
+
+    static String digest(Path blob) {
+        return Sha256.PREFIX + blob.getFileName();
+    }
+
+    private static Path blob(Path directory, byte[] content) throws IOException {
+        return Files.write(directory.resolve(Sha256.hex(content)), content);
+    }
+
+    private static void describe(ObjectNode descriptor, String type, Path blob) throws IOException {
+        descriptor.put("mediaType", "application/vnd.oci.image." + type).put("digest", digest(blob)).put("size", Files.size(blob));
+    }
+
+    private static byte[] fatJar(long sizeBytes, byte[] changed, Instant time) throws IOException {
+        Classes classes = new Classes();
+        ByteArrayOutputStream jar = new ByteArrayOutputStream();
+        try (ZipOutputStream zip = new ZipOutputStream(jar)) {
+            long halfOwnBytes = (long) (sizeBytes * OWN_SHARE / 2);
+            classes.add(zip, "BOOT-INF/classes/", halfOwnBytes, time);
+            put(zip, new ZipEntry("BOOT-INF/classes/Changed.class"), time, changed);
+            classes.add(zip, "BOOT-INF/classes/", halfOwnBytes, time);
+            for (long left = sizeBytes - 2 * halfOwnBytes; left > 0; ) {
+                ByteArrayOutputStream library = new ByteArrayOutputStream();
+                CRC32 checksum = new CRC32();
+                try (ZipOutputStream nested = new ZipOutputStream(new CheckedOutputStream(library, checksum))) {
+                    classes.add(nested, "", Math.min(left, LIBRARY_BYTES), LIBRARY_TIME);
+                }
+                ZipEntry entry = new ZipEntry("BOOT-INF/lib/library-" + classes.next + ".jar");
+                entry.setMethod(ZipEntry.STORED);
+                entry.setSize(library.size());
+                entry.setCrc(checksum.getValue());
+                put(zip, entry, time, library.toByteArray());
+                left -= library.size();
+            }
+        }
+        return jar.toByteArray();
+    }
+
+    private static void put(ZipOutputStream zip, ZipEntry entry, Instant time, byte[] content) throws IOException {
+        entry.setTime(time.toEpochMilli());
+        zip.putNextEntry(entry);
+        zip.write(content);
+        zip.closeEntry();
+    }
+
+    /** The classes of the running JDK in a fixed order. When they run out, they repeat with other byte values. */
+    private static final class Classes {
+        private final List<Path> files;
+        private int next;
+
+        Classes() throws IOException {
+            try (Stream<Path> all = Files.walk(FileSystems.getFileSystem(URI.create("jrt:/")).getPath("/modules"))) {
+                files = all.filter(file -> file.toString().endsWith(".class")).distinct().sorted().toList();
+            }
+        }
+
+        void add(ZipOutputStream zip, String prefix, long compressedBytes, Instant time) throws IOException {
+            for (long left = compressedBytes; left > 0; next++) {
+                Path file = files.get(next % files.size());
+                int pass = next / files.size();
+                byte[] content = Files.readAllBytes(file);
+                for (int i = 0; i < content.length; i++) {
+                    content[i] = (byte) (content[i] + pass);
+                }
+                ZipEntry entry = new ZipEntry(prefix + pass + "/" + file.subpath(1, file.getNameCount()));
+                put(zip, entry, time, content);
+                left -= entry.getCompressedSize() + ZipEntry.LOCHDR + ZipEntry.CENHDR + 2L * entry.getName().length();
+            }
+        }
+    }
+}

@@ -1,0 +1,141 @@
+package dev.banyan.bench.distribute;
+
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.ArrayList;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.tree.config.BitRate;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.nio.file.Files;
+import dev.banyan.bench.live.PartFleet;
+import org.jspecify.annotations.Nullable;
+import java.util.stream.IntStream;
+import java.util.Map;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import dev.banyan.bench.distribute.RebuiltReport.Patch;
+import dev.banyan.bench.distribute.RebuiltReport.Row;
+import dev.banyan.bench.distribute.RebuiltOptions.Method;
+import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.live.Machine;
+import dev.banyan.bench.live.Summary;
+/** Measures the second build of an application. Every run has new processes, whose only warm-up is the first build. */
+public final class RebuiltBench {
+    private static final int DIGITS = 3;
+
+    private record Run(double seconds, @Nullable Long bytesPerMember, @Nullable Patch patch, @Nullable Double siteCopies) {}
+
+    private final RebuiltOptions options;
+    private final @Nullable HostNetwork links;
+    private final BenchHosts hosts;
+    private final AppBuild first;
+    private final AppBuild second;
+
+    private RebuiltBench(RebuiltOptions options, @Nullable HostNetwork links, Path scratch) throws IOException {
+        this.options = options;
+        this.links = links;
+        if (links == null) {
+            hosts = BenchHosts.LOOPBACK;
+        } else {
+            hosts = options.sites() > 1 ? new SiteHosts(links, options.sites()) : links;
+        }
+        first = AppBuild.write(scratch, 1, options.sizeBytes(), options.changedBytes());
+        second = AppBuild.write(scratch, 2, options.sizeBytes(), options.changedBytes());
+    }
+
+    /**
+     * Measures all contestants.
+     *
+     * @throws BenchException if a transfer fails or a copy differs from its original
+     */
+    public static RebuiltReport run(RebuiltOptions options, Watcher watcher) {
+        watcher.doing(0, options.runs() * options.contestants().size(), "generating two builds");
+        try (HostNetwork links = options.rate().map(rate -> new HostNetwork(linkCount(options), host -> rate, Duration.ZERO)).orElse(null);
+                PartFleet inputs = new PartFleet()) {
+            return new RebuiltBench(options, links, inputs.scratch()).measureAll(watcher);
+        } catch (IOException e) {
+            throw new BenchException("the benchmark failed: " + e, e);
+        }
+    }
+
+    private static int linkCount(RebuiltOptions options) {
+        return options.sites() > 1 ? options.sites() : options.members() + 1;
+    }
+
+    private RebuiltReport measureAll(Watcher watcher) throws IOException {
+        Map<Method, List<Run>> runs = new LinkedHashMap<>();
+        int total = options.runs() * options.contestants().size();
+        for (int done = 0; done < total; done++) {
+            Method method = options.contestants().get(done % options.contestants().size());
+            watcher.doing(done, total, method.label());
+            try (PartFleet fleet = new PartFleet()) {
+                Run run = switch (method) {
+                    case SEND_AUTO, SEND_NEVER, PRELOAD_AUTO, PRELOAD_NEVER -> banyan(method, fleet);
+                    case PULL -> pull(fleet);
+                    case RSYNC -> rsync(fleet.scratch());
+                };
+                runs.computeIfAbsent(method, absent -> new ArrayList<>()).add(run);
+            }
+        }
+        List<Row> rows = new ArrayList<>();
+        runs.forEach((method, all) -> {
+            Run middle = DistributeReport.middle(all, Run::seconds);
+            Summary seconds = Summary.of(all.stream().map(Run::seconds).toList()).rounded(DIGITS);
+            rows.add(new Row(method.label(), seconds, middle.bytesPerMember(), middle.patch(), middle.siteCopies()));
+        });
+        return new RebuiltReport(options.members(), options.rate().map(BitRate::bitsPerSecond).orElse(0L), options.sites(),
+                Files.size(second.jar()), Files.size(second.layer()), rows, Machine.current());
+    }
+
+    private Run banyan(Method method, PartFleet fleet) {
+        BuildCrew crew = new BuildCrew(method, hosts, fleet);
+        crew.started(options.members());
+        crew.deliver(first);
+        crew.verify(first);
+        List<Long> before = crew.crossSiteBytes();
+        long startBytes = receivedBytes();
+        long startNanos = System.nanoTime();
+        Patch patch = crew.deliver(second);
+        double seconds = (System.nanoTime() - startNanos) / 1e9;
+        Long bytes = bytesPerMemberSince(startBytes);
+        crew.verify(second);
+        List<Long> after = crew.crossSiteBytes();
+        OptionalLong entered = IntStream.range(0, after.size()).mapToLong(site -> after.get(site) - before.get(site)).max();
+        return new Run(seconds, bytes, patch,
+                entered.isEmpty() || patch.bytes() == 0 ? null : Summary.round((double) entered.getAsLong() / patch.bytes(), DIGITS));
+    }
+
+    /** A plain TCP copy of the layer for each member, which is the least that a pull from a registry costs. */
+    private Run pull(PartFleet fleet) throws IOException {
+        Crew crew = Crew.of(Contestant.STAR, options.members(), hosts, fleet);
+        long startBytes = receivedBytes();
+        double seconds = crew.turn(second.layer(), Files.size(second.layer())).secondsOfLast();
+        return new Run(seconds, bytesPerMemberSince(startBytes), null, null);
+    }
+
+    private Run rsync(Path scratch) throws IOException {
+        List<Path> copies = new ArrayList<>();
+        for (int member = 1; member <= options.members(); member++) {
+            copies.add(Files.copy(first.jar(), scratch.resolve(member + ".jar")));
+        }
+        try (RsyncDaemon daemon = new RsyncDaemon(hosts, second.jar(), scratch)) {
+            daemon.awaitReady();
+            long startBytes = receivedBytes();
+            long startNanos = System.nanoTime();
+            daemon.update(copies);
+            Run run = new Run((System.nanoTime() - startNanos) / 1e9, bytesPerMemberSince(startBytes), null, null);
+            copies.forEach(copy -> Crew.check(second.jar(), copy));
+            return run;
+        }
+    }
+
+    private long receivedBytes() {
+        return links == null ? 0 : IntStream.range(1, linkCount(options)).mapToLong(links::receivedBytes).sum();
+    }
+
+    private @Nullable Long bytesPerMemberSince(long startBytes) {
+        int remoteMembers = options.members() - options.members() / linkCount(options);
+        return links == null ? null : (receivedBytes() - startBytes) / remoteMembers;
+    }
+}
