@@ -40,7 +40,7 @@ class ShellCompletionTest {
         assertThat(banyan.execute("completion")).isZero();
         Map<String, String> expected = new LinkedHashMap<>();
         collect("banyan", banyan, expected);
-        assertThat(expected).containsEntry("banyan publish --ack", "sent all");
+        assertThat(expected).containsEntry("banyan publish --ack", "sent all stored");
 
         Path script = Files.writeString(directory.resolve("script"), recorded.out() + DRIVER);
         Path lines = Files.write(directory.resolve("lines"), expected.keySet());
