@@ -81,7 +81,7 @@ final class ImageFollower {
                 suspects.remove(suspect);
             }
             held = versions.find(Stream.concat(wanted.stream(), known.stream()).map(PushedImage::content).toList());
-            if (known.isEmpty() && wanted.isEmpty()) {
+            if (held.isEmpty() && wanted.isEmpty()) {
                 versions.delete();
             }
             versions.retain(held);

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import java.util.function.Function;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Map;
@@ -104,5 +105,14 @@ class ImagePagesTest {
     void aPushFollowsEarlierOnesWhateverItsClockSays() {
         PushedImage earlier = push("ci", "latest", "", false);
         assertThat(catalog().nextMillis(0)).isGreaterThan(earlier.push().millis());
+    }
+
+    @Test
+    void theSameIndexWithOtherPlatformsKeepsTheEarlierOnes() {
+        PushedImage first = push("ci", "latest", "", false);
+        Function<Content, List<PushedImage>> again = content -> List.of(new PushedImage(new PushedImage.Push(9, "ci", 9, ""), "shop", "latest", first.digest(), content, false, 2));
+
+        assertThat(catalog().repeatedBy(again.apply(CONTENT))).containsExactly(first);
+        assertThat(catalog().repeatedBy(again.apply(new Content("d".repeat(64), "e".repeat(64), 99, false, "", List.of())))).isEmpty();
     }
 }

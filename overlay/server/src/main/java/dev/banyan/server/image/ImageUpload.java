@@ -1,5 +1,6 @@
 package dev.banyan.server.image;
 
+import dev.banyan.overlay.bulk.disk.FreeSpace;
 import org.slf4j.LoggerFactory;
 import java.io.InputStream;
 import dev.banyan.overlay.OverlayException;
@@ -19,6 +20,9 @@ import java.nio.file.StandardOpenOption;
 final class ImageUpload implements ImageBackend.Upload {
     private static final Logger LOG = LoggerFactory.getLogger(ImageUpload.class);
     private static final int MESSAGE_CHARS_MAX = 1000;
+
+    /** Left free, so that the node can still write its records and certificates. */
+    private static final long RESERVE_BYTES = 64 << 20;
 
     private final Path directory;
     private final ImageRequest request;
@@ -44,10 +48,18 @@ final class ImageUpload implements ImageBackend.Upload {
         return archive;
     }
 
+    private long roomBytes() {
+        return Math.max(0, FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) - RESERVE_BYTES);
+    }
+
     @Override
     public synchronized void append(byte[] part) {
         try {
-            Files.write(archive(), part, StandardOpenOption.APPEND);
+            Path archive = archive();
+            if (part.length > roomBytes()) {
+                throw new IOException("the disk is nearly full");
+            }
+            Files.write(archive, part, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new OverlayException("the node cannot store the archive in " + directory + ": " + e.getMessage(), e);
         }
@@ -58,7 +70,7 @@ final class ImageUpload implements ImageBackend.Upload {
         try {
             ArchiveFiles files;
             try (InputStream in = Files.newInputStream(archive(), StandardOpenOption.DELETE_ON_CLOSE)) {
-                files = ArchiveFiles.read(in, directory, Files.getFileStore(directory).getUsableSpace());
+                files = ArchiveFiles.read(in, directory, roomBytes());
             }
             return push.apply(ImageArchive.of(files, directory, request.image(), request.tags()));
         } catch (IOException e) {

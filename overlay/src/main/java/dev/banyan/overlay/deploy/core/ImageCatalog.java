@@ -70,11 +70,11 @@ public final class ImageCatalog {
         return of(repository).stream().filter(image -> image.selector().equals(selector));
     }
 
-    /** The images that a push only repeats. They do not count as pushes to keep. */
+    /** The images that a push only repeats. They do not count as pushes to keep. The same index with other platforms is no repetition. */
     public List<PushedImage> repeatedBy(List<PushedImage> added) {
         return added.stream()
                 .flatMap(image -> of(image.repository()).stream()
-                        .filter(old -> image.replaces(old) && image.digest().equals(old.digest())))
+                        .filter(old -> image.replaces(old) && image.digest().equals(old.digest()) && image.content().equals(old.content())))
                 .toList();
     }
 
