@@ -62,7 +62,7 @@ public final class DeploymentService {
         this.imageThread = new DeployThread(host.self().name() + "-image");
         DeployContext imageContext = context.on(imageThread);
         this.images = new ImageFollowers(imageContext, root);
-        this.imageCommands = new ImageCommands(imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state));
+        this.imageCommands = new ImageCommands(imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state), savings);
         wiring.transfers().acceptDeployed(header -> followers.accept(header).or(() -> images.accept(header)));
     }
 

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.Savings;
+import java.util.concurrent.CompletionStage;
 import java.util.Map;
 import java.nio.file.Path;
 import java.util.TreeMap;
@@ -52,10 +55,12 @@ public final class ImageCommands {
 
     private final DeployContext context;
     private final ImageSurveys surveys;
+    private final SavingsSurvey savings;
 
-    ImageCommands(DeployContext context, ImageSurveys surveys) {
+    ImageCommands(DeployContext context, ImageSurveys surveys, SavingsSurvey savings) {
         this.context = context;
         this.surveys = surveys;
+        this.savings = savings;
     }
 
     /** The images of this node and of the deployers that it follows. */
@@ -178,6 +183,14 @@ public final class ImageCommands {
             states.values().removeIf(state -> state.kind() == ImageState.Kind.OTHER);
             return states;
         });
+    }
+
+    /** Asks members what they saved when they received these images. */
+    public CompletionStage<Savings> savings(List<PushedImage> images, List<String> members) {
+        return savings.ask(images.stream()
+                .map(image -> ReceivedDirectories.supplyName(ImageVersions.name(context.host().group(), image.repository()), image.content().version()))
+                .distinct()
+                .toList(), members);
     }
 
     private long revision() {

@@ -1,6 +1,9 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.TreeMap;
+import java.util.Optional;
+
 import java.util.List;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Questions;
@@ -24,6 +27,9 @@ final class SavingsSurvey {
     /** More names would not fit into a query, which then goes to all members. */
     private static final int NAMES_MAX = 100;
 
+    /** Each takes a query. With more, all members count as unreported. */
+    private static final int TRANSFERS_MAX = 16;
+
     private final DeployHost host;
     private final Questions<String, String> questions;
 
@@ -36,26 +42,37 @@ final class SavingsSurvey {
 
     /** See {@link dev.banyan.overlay.Deployments#savings}. */
     CompletionStage<Savings> ask(DeploymentStatus status) {
-        Set<String> present = host.members();
-        List<String> targets = status.members().stream()
+        List<String> current = status.members().stream()
                 .filter(member -> member.state() == DeploymentStatus.MemberState.CURRENT)
                 .map(DeploymentStatus.Member::name)
-                .filter(present::contains)
                 .toList();
-        if (targets.isEmpty() || status.generation().version().isEmpty()) {
-            return CompletableFuture.completedStage(Savings.NONE);
-        }
-        String transfer = ReceivedDirectories.supplyName(status.plainName(), status.generation().version());
-        return CompletableFuture.completedStage(targets.size() > NAMES_MAX ? List.<String>of() : targets)
-                .thenCompose(asked -> questions.ask(transfer, MemberSurveys.timeout(host), asked))
-                .thenApply(answers -> sum(targets, answers.byMember()));
+        String version = status.generation().version();
+        return ask(version.isEmpty() ? List.of() : List.of(ReceivedDirectories.supplyName(status.plainName(), version)), current);
     }
 
-    private static Savings sum(List<String> targets, Map<String, String> responses) {
-        List<String> received = targets.stream().flatMap(name -> Stream.ofNullable(responses.get(name))).toList();
-        return SavingsSum.of(
-                received.stream().map(RESPONSE::matcher).filter(Matcher::lookingAt).map(SavingsSurvey::decode).toList(),
-                targets.size() - received.size());
+    /** Sums over the transfers with these names. A member counts once, with its first reason against a patch. */
+    CompletionStage<Savings> ask(List<String> transfers, List<String> members) {
+        List<String> targets = members.stream().filter(host.members()::contains).toList();
+        if (targets.isEmpty() || transfers.size() > TRANSFERS_MAX) {
+            return CompletableFuture.completedStage(SavingsSum.of(List.of(), targets.size()));
+        }
+        List<String> asked = targets.size() > NAMES_MAX ? List.of() : targets;
+        CompletionStage<Map<String, SavedBytes>> sums = CompletableFuture.completedStage(
+                targets.stream().collect(Collectors.toMap(member -> member, member -> SavedBytes.NONE)));
+        for (String transfer : transfers) {
+            sums = sums.thenCompose(earlier -> questions.ask(transfer, MemberSurveys.timeout(host), asked)
+                    .thenApply(answers -> add(earlier, answers.byMember())));
+        }
+        return sums.thenApply(saved -> SavingsSum.of(saved.values(), targets.size() - saved.size()));
+    }
+
+    /** Omits the members that have not responded. */
+    private static Map<String, SavedBytes> add(Map<String, SavedBytes> earlier, Map<String, String> responses) {
+        Map<String, SavedBytes> sums = new TreeMap<>();
+        earlier.forEach((member, saved) -> Optional.ofNullable(responses.get(member))
+                .map(RESPONSE::matcher)
+                .ifPresent(response -> sums.put(member, response.lookingAt() ? saved.plus(decode(response)) : saved)));
+        return sums;
     }
 
     private static String encode(SavedBytes saved) {

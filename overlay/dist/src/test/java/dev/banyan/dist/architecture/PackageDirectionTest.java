@@ -404,7 +404,7 @@ Part.of(
                         "overlay.fetch..",
                         "tree.config"),
                 Part.of("server.image", "overlay", "overlay.bulk.disk", "overlay.deploy..", "overlay.text", "server.admin", "server.admin.json", "server.mirror"),
-                Part.of("server.cli.image", "overlay", "overlay.deploy.core", "server.admin.json", "server.cli", "server.cli.client", "server.cli.options", "server.cli.text", "server.mirror"),
+                Part.of("server.cli.image", "overlay", "overlay.deploy.core", "server.admin.json", "server.cli", "server.cli.client", "server.cli.options", "server.cli.text", "server.cli.transfer", "server.mirror"),
                 Part.of("server.admin.console"),
                 Part.of("server.admin.json", "overlay", "overlay.status"),
                 Part.of(

@@ -1,5 +1,9 @@
 package dev.banyan.server.image;
 
+import dev.banyan.server.admin.OptionalSavings;
+import dev.banyan.overlay.deploy.ImageState;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ImageCommands;
@@ -31,7 +35,7 @@ public final class NodeImages implements ImageBackend {
         ImageCommands.Options options = new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
         return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, archive -> {
             ImageCommands.Result result = commands.push(archive.sources(), options).join();
-            return new PushReport(lines(result.added()), lines(result.expired()), archive.notes(), List.of());
+            return new PushReport(lines(result.added()), lines(result.expired()), archive.notes(), List.of(), null);
         });
     }
 
@@ -46,10 +50,19 @@ public final class NodeImages implements ImageBackend {
         if (images.isEmpty()) {
             throw new OverlayException("the push is unknown, or another command has repeated or removed it; see 'banyan image list'");
         }
-        return commands.states(images).thenApply(states -> new PushReport(lines(images), List.of(), List.of(),
-                states.entrySet().stream()
-                        .map(one -> new PushReport.Member(one.getKey(), one.getValue().kind().name(), one.getValue().detail()))
-                        .toList()));
+        return commands.states(images).thenCompose(states -> report(images, states));
+    }
+
+    private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
+        List<PushReport.Member> members = states.entrySet().stream()
+                .map(one -> new PushReport.Member(one.getKey(), one.getValue().kind().name(), one.getValue().detail()))
+                .toList();
+        PushReport plain = new PushReport(lines(images), List.of(), List.of(), members, null);
+        if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {
+            return CompletableFuture.completedStage(plain);
+        }
+        List<String> ready = states.entrySet().stream().filter(one -> one.getValue().kind() == ImageState.Kind.READY).map(Map.Entry::getKey).toList();
+        return OptionalSavings.orElse(commands.savings(images, ready).thenApply(savings -> new PushReport(plain.images(), List.of(), List.of(), members, savings)), plain);
     }
 
     @Override

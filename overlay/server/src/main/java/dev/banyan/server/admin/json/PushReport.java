@@ -1,13 +1,17 @@
 package dev.banyan.server.admin.json;
 
+import org.jspecify.annotations.Nullable;
+import dev.banyan.overlay.Savings;
+import com.fasterxml.jackson.annotation.JsonInclude;
 import java.util.List;
 /**
  * The state of a push.
  *
  * @param expired the images that it has removed
  * @param members its targets; empty in the response to an upload
+ * @param savings what the ready members saved when they received the images; null while one is downloading
  */
-public record PushReport(List<ImageLine> images, List<ImageLine> expired, List<String> notes, List<Member> members) {
+public record PushReport(List<ImageLine> images, List<ImageLine> expired, List<String> notes, List<Member> members, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
     /**
      * A target.
      *

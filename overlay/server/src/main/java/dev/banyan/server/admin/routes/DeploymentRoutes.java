@@ -1,9 +1,8 @@
 package dev.banyan.server.admin.routes;
 
-import java.util.concurrent.TimeUnit;
+import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.overlay.DeploymentState;
 import java.util.concurrent.CompletableFuture;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.banyan.overlay.DeploymentStatus;
@@ -29,9 +28,6 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** Handles the requests about deployments. */
 final class DeploymentRoutes extends AllDirectives {
-    /** Together with the longest survey, within the default timeout of an admin request. */
-    private static final Duration SAVINGS_TIMEOUT = Duration.ofMillis(1500);
-
     static final String GENERATION = "generation";
     static final String ENVIRONMENT = "environment";
 
@@ -71,18 +67,12 @@ final class DeploymentRoutes extends AllDirectives {
                 .thenCompose(status -> withSavings(deployments, status));
     }
 
-    /** The figures are only informative, so the status is reported without them if they fail or are late. */
     private static CompletionStage<DeploymentReport> withSavings(Deployments deployments, DeploymentStatus status) {
         DeploymentReport plain = DeploymentReport.of(status);
         if (!status.finished() || status.generation().state() != DeploymentState.SUCCEEDED) {
             return CompletableFuture.completedStage(plain);
         }
-        return deployments
-                .savings(status)
-                .thenApply(savings -> DeploymentReport.of(status, savings))
-                .exceptionally(failure -> plain)
-                .toCompletableFuture()
-                .completeOnTimeout(plain, SAVINGS_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        return OptionalSavings.orElse(deployments.savings(status).thenApply(savings -> DeploymentReport.of(status, savings)), plain);
     }
 
     Route environments(String name) {

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.image;
 
+import dev.banyan.server.cli.transfer.SavingsText;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.options.NodeOptions;
@@ -98,11 +99,13 @@ final class PushCommand implements Runnable {
             pushed.images().forEach(one -> console.print("pushing " + ImageText.name(one) + " (" + Format.bytes(one.bytes()) + ")"));
             pushed.expired().forEach(one -> console.print("expired " + ImageText.name(one)));
         }
-        PushProgress progress = detach ? new PushProgress() : follow(client, pushed.images().get(0).push());
+        PushProgress progress = new PushProgress();
+        PushReport last = detach ? pushed : follow(client, pushed.images().get(0).push(), progress);
         if (json) {
-            console.printJson(new PushReport(pushed.images(), pushed.expired(), pushed.notes(), progress.members()));
+            console.printJson(new PushReport(pushed.images(), pushed.expired(), pushed.notes(), progress.members(), last.savings()));
         } else {
             ImageText.members(progress.members()).forEach(console::print);
+            SavingsText.of(last.savings()).ifPresent(text -> console.note("banyan: " + text));
         }
         Optional<String> failure = progress.failure(maxFailures);
         if (!detach && failure.isPresent()) {
@@ -126,15 +129,16 @@ final class PushCommand implements Runnable {
                 keep == null ? OptionalInt.empty() : OptionalInt.of(keep), pin, maxFailures);
     }
 
-    private PushProgress follow(ImageClient client, String push) {
-        PushProgress progress = new PushProgress();
+    /** Returns the last report. */
+    private PushReport follow(ImageClient client, String push, PushProgress progress) {
         long startNanos = System.nanoTime();
         while (true) {
-            List<PushReport.Member> members = client.status(push).members();
+            PushReport report = client.status(push);
+            List<PushReport.Member> members = report.members();
             long nowNanos = System.nanoTime();
             progress.update(nowNanos, members);
             if (progress.hasEnded() || (timeout != null && Duration.ofNanos(nowNanos - startNanos).compareTo(timeout) >= 0)) {
-                return progress;
+                return report;
             }
             Waiting.pause(POLL.plusMillis(members.size()));
         }

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.image;
 
+import java.util.Random;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import java.net.http.HttpResponse;
@@ -214,5 +215,27 @@ class ImagePushTest {
         for (int index = 0; index < 350; index++) {
             assertThat(resolve(WEB, "many" + index % 70, String.valueOf(index))).isEqualTo(digest);
         }
+    }
+
+    @Test
+    void aMemberDeletesItsLastImageOfARepositoryThatOthersStillServe() throws Exception {
+        push("issuer", "split:db", "1", "--where", "role=db").succeeds();
+        push("issuer", "split:web", "2", "--where", "role=web").succeeds();
+        assertThat(stored("split")).isNotEmpty();
+
+        nodes.at("issuer", "image", "remove", "split:web").succeeds();
+
+        await().until(() -> stored("split").isEmpty());
+    }
+
+    @Test
+    void reportsTheBytesThatMembersSaved() throws Exception {
+        byte[] layer = new byte[2 << 20];
+        new Random(1).nextBytes(layer);
+        Path first = TestArchive.oci(List.of("saved:1"), layer).writeDirectory(root.resolve("saved-1"));
+        Path second = TestArchive.oci(List.of("saved:2", "saved:latest"), layer, TestArchive.json("2")).writeDirectory(root.resolve("saved-2"));
+
+        assertThat(nodes.at("issuer", "image", "push", first.toString()).succeeds().err()).contains("no patch on 2 members");
+        assertThat(json(push("issuer", second)).at("/savings/reuseBytes").asLong()).isBetween(layer.length + 1L, 2L * layer.length);
     }
 }
