@@ -32,7 +32,10 @@ final class PatchRestore {
     /** Well below the default of {@code compare-patience}. */
     private static final long RENEWAL_NANOS = 500_000_000;
 
-    private enum Stage {
+    /** A download takes one chunk from its neighbours in every such interval, because container runtimes give up after 30 s without a byte. */
+private static final long TRICKLE_NANOS = 8_000_000_000L;
+
+private enum Stage {
         IDLE,
         AWAITING_PATCH,
         AWAITING_PAGES,
@@ -55,7 +58,8 @@ final class PatchRestore {
 
     private Stage stage = Stage.IDLE;
     private PatchSupplier.@Nullable Patch patch;
-    private boolean restoredAny;
+    private long startNanos;
+private boolean restoredAny;
     private boolean writing;
     private Runnable afterWrite = () -> {};
 
@@ -77,7 +81,8 @@ final class PatchRestore {
     boolean begin() {
         if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(lacks)) {
             Optional<String> none = supplier.request(new Progress());
-            none.ifPresent(wiring.savings()::notPatched);
+            startNanos = wiring.node().nanoClock().getAsLong();
+none.ifPresent(wiring.savings()::notPatched);
             stage = none.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
             holdBack();
         }
@@ -87,12 +92,19 @@ final class PatchRestore {
     /** The supplier bounds the wait for the patch, and the core's own patience bounds the wait for pages. */
     private void holdBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
-            wiring.runner().handle((core, now) -> core.mayHave(now, Bitmap.all(header.chunkCount())));
+            wiring.runner().handle((core, now) -> core.mayHave(now, heldBack(now)));
             renewal.at(wiring.node().nanoClock().getAsLong() + RENEWAL_NANOS);
         }
     }
 
-    void pageCame() {
+    private Bitmap heldBack(long nowNanos) {
+long takenCount = header.isOpen() ? (nowNanos - startNanos) / TRICKLE_NANOS : 0;
+BitSet chunks = new BitSet();
+chunks.set((int) Math.min(takenCount, header.chunkCount()), header.chunkCount());
+return Bitmap.of(header.chunkCount(), chunks);
+}
+
+void pageCame() {
         if (stage != Stage.AWAITING_PAGES || patch == null || !wiring.pages().areAllHeld()) {
             return;
         }

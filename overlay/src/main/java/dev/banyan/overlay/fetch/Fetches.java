@@ -487,7 +487,7 @@ void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announc
                     pending.preload = null;
                     preloads.send(null, header, preload);
                 } else if (core.isDownload(header)) {
-                    wiring.tell((coordinator, now) -> coordinator.send(now, header, pending.limit, Optional.empty())); } }));
+                    wiring.tell((coordinator, now) -> coordinator.send(now, header, pending.limit, Optional.empty())); } else { patches.withdraw(header.id()); } }));
         }
 
         @Override
@@ -542,7 +542,9 @@ void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announc
         }
         TransferHeader header =
                 header("cached content", file.sizeBytes(), RecipientSet.ALL, new OriginFetch(key, effect.grant()));
-        offerPatches(header, 0);
+        afterOffer(header, 0, () -> announce(key, header, file)); }
+
+private void announce(String key, TransferHeader header, CachedFile file) {
 boolean accepted = group.later(() -> {
             serving.put(header.id(), file);
             wiring.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));

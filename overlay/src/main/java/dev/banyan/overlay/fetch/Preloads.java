@@ -109,10 +109,8 @@ public final class Preloads {
             }
             try {
                 CachedFile file = openVerified(key);
-                afterOthers(key, () -> {
-TransferHeader draft = fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
-fetches.afterOffer(draft, preload.limit(), () -> send(key, draft, file, preload));
-});
+                TransferHeader draft = fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
+fetches.afterOffer(draft, preload.limit(), () -> afterOthers(key, () -> send(key, draft, file, preload)));
                 return true;
             } catch (StoreException e) {
                 if (attempt == ATTEMPTS_MAX) {

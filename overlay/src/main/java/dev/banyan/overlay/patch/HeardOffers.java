@@ -41,7 +41,7 @@ final class HeardOffers {
     /** Records an offer. The result completes on any thread, and never fails. */
     CompletableFuture<Decision> add(Offer offer) {
         CompletableFuture<Decision> decision = of(offer.transfer())
-                .filter(earlier -> earlier.offer().choices().size() == offer.choices().size())
+                .filter(earlier -> offer.repeats(earlier.offer()))
                 .map(Heard::decision).orElseGet(() -> decide(offer));
         offers.put(offer.transfer(), new Heard(offer, wiring.transfers().nowNanos(), decision));
         if (offers.size() > OFFERS_MAX) {

@@ -46,7 +46,20 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
         choices = List.copyOf(choices);
     }
 
-    /** Returns a copy in which the patch with this key is refused. */
+    /** Whether it concerns the content of this transfer. Offers are not signed, so they must not select an unrelated file as the base. */
+boolean describes(TransferHeader header) {
+return header.kind().cacheKey().map(key -> name.isEmpty() && target.equals(key))
+ .orElseGet(() -> header.kind().isRequestedCopy() ? header.fileName().startsWith(name + "@") : header.fileName().equals(name));
+}
+
+/** Whether both differ at most in their refusals. */
+boolean repeats(Offer earlier) {
+return name.equals(earlier.name) && target.equals(earlier.target) && keys().equals(earlier.keys());
+}
+
+private List<String> keys() { return choices.stream().map(Choice::key).toList(); }
+
+/** Returns a copy in which the patch with this key is refused. */
     Offer refusing(String key, String reason) {
         return new Offer(transfer, name, target, source,
                 choices.stream().map(choice -> choice.key().equals(key) ? new Choice(choice.base(), key, reason) : choice).toList());

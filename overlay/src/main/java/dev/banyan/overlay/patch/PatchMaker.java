@@ -45,13 +45,14 @@ private static final int NAME_CHARS_MAX = 50;
         private final TransferHeader header;
         private final List<Base> bases;
         private final Optional<SourceContent> content;
-        private final long limitBitsPerSecond;
+        
         /** Completes when this node has the whole new version. */
         final CompletableFuture<Void> complete = new CompletableFuture<>();
         /** The keys of the patches that members have chosen. */
         private final Set<String> wanted = new HashSet<>();
 
         private Offer offer;
+private long limitBitsPerSecond;
         private int makingCount;
         private boolean repeats;
         private volatile boolean over;
@@ -206,7 +207,17 @@ private static final int NAME_CHARS_MAX = 50;
         send(job, job.offer);
     }
 
-    /** This node's download is in its cache. */
+    /** Applies a transfer's new rate limit to its patches. */
+void limited(TransferId id, long bitsPerSecond) {
+Job job = jobs.get(id);
+if (job != null) {
+job.limitBitsPerSecond = bitsPerSecond;
+job.wanted.stream().flatMap(key -> Stream.ofNullable(offered.get(key)))
+ .forEach(patch -> wiring.transfers().tell((coordinator, now) -> coordinator.limit(now, patch, bitsPerSecond)));
+}
+}
+
+/** This node's download is in its cache. */
     void downloaded(TransferId id) {
         Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.complete.complete(null));
     }

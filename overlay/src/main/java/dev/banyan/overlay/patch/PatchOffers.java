@@ -1,5 +1,6 @@
 package dev.banyan.overlay.patch;
 
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.PatchMode;
 import java.nio.file.Path;
 import java.util.Map;
@@ -74,7 +75,10 @@ final class PatchOffers implements PatchHandler.Offers {
         }
     }
 
-    /** Empty if the transfer gets no patches. */
+    @Override
+public void withdraw(TransferId id) { transfers.group().later(() -> maker.ended(id)); }
+
+/** Empty if the transfer gets no patches. */
     private Optional<String> fingerprint(TransferHeader header, SourceContent content) {
         if (resources.mode == PatchMode.NEVER || !header.isWorthReusing() || !header.kind().sendsChunks()) {
             return Optional.empty();

@@ -36,11 +36,6 @@ static final String DISABLED = "banyan.bulk.patch is never";
         }
     }
 
-    /** Whether bytes count more than time. */
-    boolean isForced(Source source) {
-        return mode == PatchMode.ALWAYS || source.always();
-    }
-
     /**
      * Returns why this member declines patches from the source.
      *
@@ -50,7 +45,7 @@ static final String DISABLED = "banyan.bulk.patch is never";
         if (mode == PatchMode.NEVER) {
             return Optional.of(DISABLED);
         }
-        if (isForced(source) || crossesSites || isSlow(source.limitBitsPerSecond()) || isSlow(downLimit)) {
+        if (mode == PatchMode.ALWAYS || source.always() || crossesSites || isSlow(source.limitBitsPerSecond()) || isSlow(downLimit)) {
             return Optional.empty();
         }
         boolean isFast = lastFastNanos.isPresent() && nowNanos - lastFastNanos.getAsLong() < RATE_VALID_NANOS;

@@ -28,10 +28,8 @@ final class PatchReceiver {
     /** Without a heartbeat or a part of the patch. */
     private static final Duration SILENCE_MAX = Offer.HEARTBEAT.multipliedBy(4);
 
-    /** A client gets no byte while the source downloads and diffs, and container runtimes give up after 30 s. */
-    private static final Duration CLIENT_WAIT_MAX = Duration.ofSeconds(20);
-
-    private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
+    private static final long UNREQUESTED_BYTES_MAX = 2 << 20;
+private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** A transfer of a patch to this node. */
@@ -60,26 +58,32 @@ final class PatchReceiver {
     private final GroupContext group;
     private final HeardOffers offers;
     private final Bases stored;
-    private final PatchPolicy policy;
+    
     /** By key. Like {@link #requests}, at most one for each running transfer. */
     private final Map<String, Arrival> arrivals = new HashMap<>();
 
     private final Set<Request> requests = new LinkedHashSet<>();
 
-    PatchReceiver(Patches.Wiring wiring, HeardOffers offers, Bases stored, PatchPolicy policy) {
+    PatchReceiver(Patches.Wiring wiring, HeardOffers offers, Bases stored) {
         this.wiring = wiring;
         this.transfers = wiring.transfers();
         this.group = transfers.group();
         this.offers = offers;
         this.stored = stored;
-        this.policy = policy;
+        
     }
 
     PatchSupplier supplier(TransferHeader header) {
         return new Request(header);
     }
 
-    ContentSink started(TransferHeader patch) {
+    /** Whether a patch may take disk space. A plan can also make this node relay one that it has not requested. */
+boolean admits(TransferHeader patch) {
+return patch.fileBytes() <= UNREQUESTED_BYTES_MAX || requests.stream().anyMatch(request ->
+ patch.kind().cacheKey().equals(Optional.ofNullable(request.key)) && patch.fileBytes() <= PatchFiles.patchBytesMax(request.header.fileBytes()));
+}
+
+ContentSink started(TransferHeader patch) {
         Arrival arrival = new Arrival(patch);
         arrivals.put(patch.kind().cacheKey().orElseThrow(), arrival);
         return arrival;
@@ -160,7 +164,7 @@ final class PatchReceiver {
             if (listener == null) {
                 return;
             }
-            Optional<HeardOffers.Heard> heard = offers.of(header.id()).filter(known -> known.decision().isDone());
+            Optional<HeardOffers.Heard> heard = offers.of(header.id()).filter(known -> known.decision().isDone() && known.offer().describes(header));
             if (heard.isPresent()) {
                 HeardOffers.Decision decision = heard.get().decision().join();
                 decision.base().ifPresentOrElse(
@@ -187,16 +191,13 @@ final class PatchReceiver {
             if (file != null) {
                 waiting = null;
                 listener.arrived(patch(base, file));
-            } else if (arrival != null && (arrival.failed || arrival.header.fileBytes() > PatchFiles.patchBytesMax(header.fileBytes()))) {
+            } else if (arrival != null && arrival.failed) {
                 decline("it could not be stored");
             } else if (hasElapsed(SILENCE_MAX, Math.max(startNanos, arrival == null ? heard.nanos() : arrival.progressNanos))) {
                 decline("it did not arrive");
-            } else if (arrival == null && !header.involves(transfers.self()) && !policy.isForced(heard.offer().source()) && hasElapsed(CLIENT_WAIT_MAX, startNanos)) {
-                decline("a client was waiting, and the source's download was too slow; use preload");
-            }
-        }
+            } }
 
-        private boolean hasElapsed(Duration duration, long sinceNanos) {
+private boolean hasElapsed(Duration duration, long sinceNanos) {
             return transfers.nowNanos() - sinceNanos >= duration.toNanos();
         }
 

@@ -59,7 +59,7 @@ public final class PatchResources {
             executor.execute(() -> {
                 try {
                     result.complete(work.call());
-                } catch (Exception | OutOfMemoryError e) {
+                } catch (Exception | Error e) {
                     result.completeExceptionally(e);
                 }
             });

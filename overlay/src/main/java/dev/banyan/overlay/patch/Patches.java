@@ -54,7 +54,7 @@ public final class Patches implements PatchHandler {
         this.maker = new PatchMaker(wiring, stored);
         this.offers = new PatchOffers(wiring, stored, maker);
         this.heard = new HeardOffers(wiring, stored, policy);
-        this.receiver = new PatchReceiver(wiring, heard, stored, policy);
+        this.receiver = new PatchReceiver(wiring, heard, stored);
     }
 
     /** The source's side. Any thread. */
@@ -113,12 +113,13 @@ public final class Patches implements PatchHandler {
 
     @Override
     public TransferRunner receive(TransferRunner.Wiring parts, TransferCore core) {
-        return core.header().fileBytes() > wiring.transfers().settings().spool().bytesMax()
-                ? TransferRunner.relay(parts, core, "it exceeds banyan.bulk.spool.limit")
-                : TransferRunner.spool(parts, core, wiring.resources().scratch);
-    }
+        return receiver.admits(core.header()) ? TransferRunner.spool(parts, core, wiring.resources().scratch) : TransferRunner.relay(parts, core, "this node has not requested the patch");
+}
 
-    @Override
+@Override
+public void limited(TransferId id, long bitsPerSecond) { maker.limited(id, bitsPerSecond); }
+
+@Override
     public void measured(AccessRate rate) {
         policy.measured(wiring.transfers().nowNanos(), rate.down());
     }

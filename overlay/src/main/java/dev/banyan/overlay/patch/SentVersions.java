@@ -1,5 +1,6 @@
 package dev.banyan.overlay.patch;
 
+import java.util.concurrent.TimeUnit;
 import java.util.ArrayList;
 import java.nio.file.Path;
 import java.nio.file.Files;
@@ -36,7 +37,10 @@ final class SentVersions {
     private static final long DISK_RESERVE_BYTES = 1L << 30;
     private static final int BLOCK_BYTES = 256 * 1024;
 
-    private record Copy(Path path, String name, long bytes, long millis) {}
+    /** How long a send waits for the copy of its predecessor. */
+private static final int COPY_WAIT_SECONDS = 5;
+
+private record Copy(Path path, String name, long bytes, long millis) {}
 
     private final Path directory;
     private final long bytesMax;
@@ -58,7 +62,7 @@ final class SentVersions {
     /** The versions of a name and of the names that differ only in a version, newest first. */
     List<Base> of(String name) {
         String prefix = prefix(name);
-        Optional.ofNullable(pending.get(prefix)).ifPresent(CompletableFuture::join);
+        Optional.ofNullable(pending.get(prefix)).ifPresent(copied -> copied.handle((done, failure) -> true).completeOnTimeout(false, COPY_WAIT_SECONDS, TimeUnit.SECONDS).join());
         return copies().stream()
                 .filter(copy -> copy.name().startsWith(prefix))
                 .map(copy -> new Base(copy.name().substring(prefix.length()), false, Base.file(copy.path())))

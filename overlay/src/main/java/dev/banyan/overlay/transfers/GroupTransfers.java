@@ -306,6 +306,7 @@ patches.get().ended(effect.id());
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
             history.limited(effect.id(), effect.bitsPerSecond());
+patches.get().limited(effect.id(), effect.bitsPerSecond());
         }
     }
 

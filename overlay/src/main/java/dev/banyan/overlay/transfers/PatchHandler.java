@@ -38,6 +38,9 @@ public interface PatchHandler {
          * @param bases the cache keys of its earlier versions
          */
         default void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {}
+
+/** Withdraws the offer for a transfer that will not be announced. Does not block. */
+default void withdraw(TransferId id) {}
     }
 
     /** Whether the transfer carries a patch. Any thread. */
@@ -57,7 +60,10 @@ public interface PatchHandler {
     /** Creates the runner that receives a patch. */
     TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
 
-    /** This node has received a transfer at this rate. */
+    /** The rate limit of any transfer has changed. */
+void limited(TransferId id, long bitsPerSecond);
+
+/** This node has received a transfer at this rate. */
     void measured(AccessRate rate);
 
     /** The state of this node in any transfer has changed. */

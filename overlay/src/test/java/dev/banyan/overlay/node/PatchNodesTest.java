@@ -1,5 +1,7 @@
 package dev.banyan.overlay.node;
 
+import java.util.concurrent.CountDownLatch;
+import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.io.TempDir;
@@ -135,7 +137,34 @@ class PatchNodesTest {
         await().untilAsserted(() -> assertPatched(late.savings(transfer.id()).orElseThrow(), 1, BYTES));
     }
 
-    private static void pull(String member, WebServer registry, byte[] layer) throws IOException {
+    @Test
+void aClientGetsBytesWhileTheSourceIsStillDownloading() throws Exception {
+byte[] rebuilt = Builds.jar(2, BYTES);
+CountDownLatch resumed = new CountDownLatch(1);
+try (WebServer origin = new WebServer().file("/tool-1.1", Builds.jar(1, BYTES), "\"1\"").file("/tool-1.2", rebuilt, "\"2\"")) {
+for (String member : List.of("a", "b")) {
+try (InputStream in = open(member, origin.uri("/tool-1.1"))) { in.readAllBytes(); }
+await().until(() -> transferOf(member, "tool-1.1").state() == TransferStatus.State.COMPLETE);
+}
+origin.eachPart(() -> { if (origin.sentBytes() > BYTES * 3 / 2) { WebServer.await(resumed); } });
+try (InputStream first = open("a", origin.uri("/tool-1.2"))) {
+assertThat(first.read()).isEqualTo(2);
+try (InputStream second = open("b", origin.uri("/tool-1.2"))) {
+assertThat(second.read()).isEqualTo(2);
+assertThat(patchesFor("tool-1.2")).isZero();
+resumed.countDown();
+assertThat(Sha256.of(second.readAllBytes())).isEqualTo(Sha256.of(Arrays.copyOfRange(rebuilt, 1, rebuilt.length)));
+}
+}
+await().untilAsserted(() -> assertPatched(party.at("b").savings(transferOf("b", "tool-1.2").id()).orElseThrow(), 1, BYTES));
+}
+}
+
+private static InputStream open(String member, URI uri) throws IOException {
+return Await.result(party.at(member).fetch(uri, FetchOptions.defaults()), SOON).stream(0);
+}
+
+private static void pull(String member, WebServer registry, byte[] layer) throws IOException {
         String manifest = "{\"layers\": [{\"digest\": \"" + Sha256.of(layer) + "\", \"size\": " + layer.length + "}]}";
         fetch(member, registry, "manifests", manifest.getBytes(StandardCharsets.UTF_8));
         fetch(member, registry, "blobs", layer);
