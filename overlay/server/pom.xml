@@ -121,6 +121,12 @@
         </dependency>
         <dependency>
           <groupId>dev.banyan</groupId>
+          <artifactId>banyan-tree-builder</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>dev.banyan</groupId>
           <artifactId>banyan-testkit</artifactId>
           <scope>test</scope>
         </dependency>

@@ -1,8 +1,9 @@
 package dev.banyan.overlay;
 
+import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.Collections;
+
 /**
  * The bytes that recipients did not have to receive, summed over the recipients. Each byte counts for one cause.
  *

@@ -57,8 +57,7 @@ abstract class BenchmarkCommand<O, R> implements Runnable {
     private R measureWatched(O options) {
         String name = spec.qualifiedName().replaceFirst("^banyan ", "");
         try (ProgressWatcher watcher = new ProgressWatcher(console, name)) {
-            watcher.note(name + " takes about " + minutes(expected(options))
-                    + " on an otherwise idle machine");
+            watcher.note(name + " takes about " + minutes(expected(options)) + " on an otherwise idle machine");
             return measure(options, watcher);
         } catch (BenchException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);

@@ -1,22 +1,23 @@
 package dev.banyan.bench.cli;
 
-import java.util.List;
 import dev.banyan.bench.distribute.RebuiltBench;
 import dev.banyan.bench.distribute.RebuiltOptions;
-import java.util.ArrayList;
-import dev.banyan.tree.config.BitRate;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Model.CommandSpec;
+import dev.banyan.bench.distribute.RebuiltOptions.Method;
 import dev.banyan.bench.distribute.RebuiltReport;
-import java.util.Optional;
-import java.time.Duration;
-import picocli.CommandLine.Spec;
+import dev.banyan.bench.live.Watcher;
+import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
-import dev.banyan.server.cli.Console;
-import dev.banyan.bench.distribute.RebuiltOptions.Method;
+import dev.banyan.tree.config.BitRate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import picocli.CommandLine.Command;
-import dev.banyan.bench.live.Watcher;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
 /** {@code banyan bench distribute rebuilt}: a new build to members that have the previous one. */
 @Command(
         name = "rebuilt",
@@ -27,10 +28,7 @@ import dev.banyan.bench.live.Watcher;
                     + " The baselines are one copy of the layer per recipient (pull) and 'rsync -z' of the jar (rsync).",
             "Requires tar and, except on loopback, root, ip and tc."
         },
-        footer = {
-            "sudo banyan bench distribute rebuilt",
-            "banyan bench distribute rebuilt --rate loopback --runs 3"
-        })
+        footer = {"sudo banyan bench distribute rebuilt", "banyan bench distribute rebuilt --rate loopback --runs 3"})
 final class RebuiltBenchCommand extends BenchmarkCommand<RebuiltOptions, RebuiltReport> {
     /** The time of a run beyond its bytes on the links. */
     private static final double SECONDS_PER_HOST = 4;
@@ -46,14 +44,16 @@ final class RebuiltBenchCommand extends BenchmarkCommand<RebuiltOptions, Rebuilt
             names = "--rate",
             paramLabel = "RATE",
             defaultValue = "20mbit",
-            description = "Upload and download rate of each host, 1mbit to 10gbit, or 'loopback' for no limit (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Upload and download rate of each host, 1mbit to 10gbit, or 'loopback' for no limit (default: ${DEFAULT-VALUE}).")
     private String rate = "";
 
     @Option(
             names = "--sites",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Spread the hosts over N labelled sites, and count the copies of the patch that enter one. --rate then applies to each site's link (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Spread the hosts over N labelled sites, and count the copies of the patch that enter one. --rate then applies to each site's link (default: ${DEFAULT-VALUE}).")
     private int sites;
 
     @Option(
@@ -76,7 +76,8 @@ final class RebuiltBenchCommand extends BenchmarkCommand<RebuiltOptions, Rebuilt
             names = "--runs",
             paramLabel = "N",
             defaultValue = "1",
-            description = "Runs per system, each with new nodes, 1 to 100; the median is reported (default: ${DEFAULT-VALUE}).")
+            description =
+                    "Runs per system, each with new nodes, 1 to 100; the median is reported (default: ${DEFAULT-VALUE}).")
     private int runs;
 
     @Option(
@@ -96,11 +97,14 @@ final class RebuiltBenchCommand extends BenchmarkCommand<RebuiltOptions, Rebuilt
 
     @Override
     RebuiltOptions options() {
-        if (command.parent().commandLine().getParseResult().matchedOptions().stream().anyMatch(option -> !option.inherited())) {
+        if (command.parent().commandLine().getParseResult().matchedOptions().stream()
+                .anyMatch(option -> !option.inherited())) {
             throw new IllegalArgumentException("options must follow 'rebuilt'");
         }
         return new RebuiltOptions(
-                contestants.isEmpty() ? Method.available() : contestants.stream().map(Method::of).toList(),
+                contestants.isEmpty()
+                        ? Method.available()
+                        : contestants.stream().map(Method::of).toList(),
                 members,
                 rate.equals("loopback") ? Optional.empty() : Optional.of(BitRate.parse(rate)),
                 sites,
@@ -111,10 +115,14 @@ final class RebuiltBenchCommand extends BenchmarkCommand<RebuiltOptions, Rebuilt
 
     @Override
     Duration expected(RebuiltOptions options) {
-        double copySeconds = options.rate().map(link -> options.sizeBytes() * 8.0 / link.bitsPerSecond()).orElse(0.0);
-        return seconds(options.runs() * options.contestants().stream()
-                .mapToDouble(method -> SECONDS_PER_HOST * (options.members() + 1) + copySeconds * (method == Method.PULL ? options.members() : 1))
-                .sum());
+        double copySeconds = options.rate()
+                .map(link -> options.sizeBytes() * 8.0 / link.bitsPerSecond())
+                .orElse(0.0);
+        return seconds(options.runs()
+                * options.contestants().stream()
+                        .mapToDouble(method -> SECONDS_PER_HOST * (options.members() + 1)
+                                + copySeconds * (method == Method.PULL ? options.members() : 1))
+                        .sum());
     }
 
     @Override
@@ -132,18 +140,30 @@ final class RebuiltBenchCommand extends BenchmarkCommand<RebuiltOptions, Rebuilt
             rows.add(List.of(
                     row.name(),
                     Format.decimal(row.seconds().median(), 2),
-                    Format.decimal(row.seconds().min(), 2) + ".." + Format.decimal(row.seconds().max(), 2),
+                    Format.decimal(row.seconds().min(), 2) + ".."
+                            + Format.decimal(row.seconds().max(), 2),
                     Optional.ofNullable(row.bytesPerMember()).map(Format::bytes).orElse("-"),
-                    patch.map(RebuiltReport.Patch::bytes).filter(bytes -> bytes > 0).map(Format::bytes).orElse("-"),
-                    Optional.ofNullable(row.patchCopiesIntoSite()).map(copies -> Format.decimal(copies, 2)).orElse("-")));
-            patch.ifPresent(made -> made.savings().notPatched().forEach((reason, count) ->
-                    notes.add(row.name() + ": no patch for " + Format.count(count, "recipient", "recipients") + ": " + reason)));
+                    patch.map(RebuiltReport.Patch::bytes)
+                            .filter(bytes -> bytes > 0)
+                            .map(Format::bytes)
+                            .orElse("-"),
+                    Optional.ofNullable(row.patchCopiesIntoSite())
+                            .map(copies -> Format.decimal(copies, 2))
+                            .orElse("-")));
+            patch.ifPresent(made -> made.savings()
+                    .notPatched()
+                    .forEach((reason, count) -> notes.add(row.name() + ": no patch for "
+                            + Format.count(count, "recipient", "recipients") + ": " + reason)));
         }
-        List<String> lines = new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
+        List<String> lines =
+                new ArrayList<>(Columns.lines(Columns.figures(rows.get(0).size()), rows));
         lines.addAll(notes);
-        lines.add("the second build of a jar of " + Format.bytes(report.jarBytes()) + " (layer: " + Format.bytes(report.layerBytes()) + ") to "
+        lines.add("the second build of a jar of " + Format.bytes(report.jarBytes()) + " (layer: "
+                + Format.bytes(report.layerBytes()) + ") to "
                 + Format.count(report.members(), "recipient", "recipients")
-                + (report.rateBitsPerSecond() == 0 ? " on loopback" : " at " + new BitRate(report.rateBitsPerSecond()) + " per second"));
+                + (report.rateBitsPerSecond() == 0
+                        ? " on loopback"
+                        : " at " + new BitRate(report.rateBitsPerSecond()) + " per second"));
         return lines;
     }
 }

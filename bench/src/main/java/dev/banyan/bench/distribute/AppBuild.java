@@ -1,30 +1,31 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.overlay.digest.Sha256;
-import java.util.List;
-import java.util.stream.Stream;
-import java.nio.charset.StandardCharsets;
-import java.time.Instant;
-import java.util.Random;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.time.Duration;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.util.zip.GZIPOutputStream;
-import java.util.zip.CheckedOutputStream;
-import java.util.zip.CRC32;
-import java.util.zip.ZipOutputStream;
-import java.util.zip.ZipEntry;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.io.OutputStream;
-import java.io.ByteArrayOutputStream;
-import java.nio.file.attribute.FileTime;
-import java.nio.file.FileSystems;
-import java.net.URI;
 import dev.banyan.bench.live.Shell;
 import dev.banyan.bench.live.Wire;
+import dev.banyan.overlay.digest.Sha256;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import java.util.zip.CRC32;
+import java.util.zip.CheckedOutputStream;
+import java.util.zip.GZIPOutputStream;
+import java.util.zip.ZipEntry;
+import java.util.zip.ZipOutputStream;
+
 /**
  * One build of a generated application: a fat jar of the JDK's classes, and an image with that jar in a gzip layer. Builds differ in one class and in
  * the timestamp of every entry. The nested library jars stay the same.
@@ -70,7 +71,8 @@ record AppBuild(Path jar, List<Path> image) {
         ObjectNode manifest = Wire.object().put("schemaVersion", 2);
         describe(manifest.putObject("config"), "config.v1+json", config);
         describe(manifest.putArray("layers").addObject(), "layer.v1.tar+gzip", layer);
-        return new AppBuild(jar, List.of(blob(directory, manifest.toString().getBytes(StandardCharsets.UTF_8)), config, layer));
+        return new AppBuild(
+                jar, List.of(blob(directory, manifest.toString().getBytes(StandardCharsets.UTF_8)), config, layer));
     }
 
     static String digest(Path blob) {
@@ -82,7 +84,10 @@ record AppBuild(Path jar, List<Path> image) {
     }
 
     private static void describe(ObjectNode descriptor, String type, Path blob) throws IOException {
-        descriptor.put("mediaType", "application/vnd.oci.image." + type).put("digest", digest(blob)).put("size", Files.size(blob));
+        descriptor
+                .put("mediaType", "application/vnd.oci.image." + type)
+                .put("digest", digest(blob))
+                .put("size", Files.size(blob));
     }
 
     private static byte[] fatJar(long sizeBytes, byte[] changed, Instant time) throws IOException {
@@ -123,8 +128,12 @@ record AppBuild(Path jar, List<Path> image) {
         private int next;
 
         Classes() throws IOException {
-            try (Stream<Path> all = Files.walk(FileSystems.getFileSystem(URI.create("jrt:/")).getPath("/modules"))) {
-                files = all.filter(file -> file.toString().endsWith(".class")).distinct().sorted().toList();
+            try (Stream<Path> all =
+                    Files.walk(FileSystems.getFileSystem(URI.create("jrt:/")).getPath("/modules"))) {
+                files = all.filter(file -> file.toString().endsWith(".class"))
+                        .distinct()
+                        .sorted()
+                        .toList();
             }
         }
 
@@ -138,7 +147,10 @@ record AppBuild(Path jar, List<Path> image) {
                 }
                 ZipEntry entry = new ZipEntry(prefix + pass + "/" + file.subpath(1, file.getNameCount()));
                 put(zip, entry, time, content);
-                left -= entry.getCompressedSize() + ZipEntry.LOCHDR + ZipEntry.CENHDR + 2L * entry.getName().length();
+                left -= entry.getCompressedSize()
+                        + ZipEntry.LOCHDR
+                        + ZipEntry.CENHDR
+                        + 2L * entry.getName().length();
             }
         }
     }

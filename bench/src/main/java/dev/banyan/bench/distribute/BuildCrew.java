@@ -1,15 +1,16 @@
 package dev.banyan.bench.distribute;
 
-import java.util.List;
-import dev.banyan.bench.live.PartProcess;
-import java.nio.file.Path;
-import dev.banyan.overlay.bulk.disk.StoredName;
-import dev.banyan.bench.live.PartFleet;
-import java.util.Map;
-import java.util.LinkedHashMap;
-import dev.banyan.bench.live.Reading;
 import dev.banyan.bench.live.Part;
+import dev.banyan.bench.live.PartFleet;
+import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.Reading;
 import dev.banyan.bench.live.Wire;
+import dev.banyan.overlay.bulk.disk.StoredName;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
 /** Nodes with state directories, which receive successive builds. */
 final class BuildCrew extends GroupCrew {
     private final RebuiltOptions.Method method;
@@ -40,7 +41,14 @@ final class BuildCrew extends GroupCrew {
     /** Returns when the source knows that all members have the build. */
     RebuiltReport.Patch deliver(AppBuild build) {
         Reading answer = method.preloads()
-                ? source().await("image", Map.of("paths", build.image().stream().map(Path::toString).toList()), TRANSFER_TIME)
+                ? source().await(
+                                "image",
+                                Map.of(
+                                        "paths",
+                                        build.image().stream()
+                                                .map(Path::toString)
+                                                .toList()),
+                                TRANSFER_TIME)
                 : source().await("file", Map.of("path", build.jar().toString()), TRANSFER_TIME);
         return Wire.as(answer.details(), RebuiltReport.Patch.class);
     }
@@ -61,8 +69,14 @@ final class BuildCrew extends GroupCrew {
         Map<String, Long> bySite = new LinkedHashMap<>();
         for (int host = 0; host < hosts.size(); host++) {
             PartProcess node = hosts.get(host);
-            network.site(host).ifPresent(site ->
-                    bySite.merge(site, node.await("cross-site", Wire.object(), PATIENCE).details().path("bytes").asLong(), Long::sum));
+            network.site(host)
+                    .ifPresent(site -> bySite.merge(
+                            site,
+                            node.await("cross-site", Wire.object(), PATIENCE)
+                                    .details()
+                                    .path("bytes")
+                                    .asLong(),
+                            Long::sum));
         }
         return List.copyOf(bySite.values());
     }

@@ -1,24 +1,25 @@
 package dev.banyan.bench.distribute;
 
-import dev.banyan.overlay.TransferStatus;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.overlay.TransferResult;
-import java.nio.file.Path;
-import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Files;
-import org.jspecify.annotations.Nullable;
-import dev.banyan.bench.live.member.MemberPart;
+import com.sun.net.httpserver.HttpServer;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Part;
+import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.member.BenchMember;
+import dev.banyan.bench.live.member.MemberPart;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferResult;
+import dev.banyan.overlay.TransferStatus;
+import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import com.sun.net.httpserver.HttpServer;
-import dev.banyan.bench.live.Part;
-import dev.banyan.bench.live.Wire;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A node that distributes builds. For preloads, it also runs a minimal registry on its loopback interface.
  *
@@ -34,7 +35,8 @@ public final class BuildPart implements Part {
     @Override
     public Object obey(String order, JsonNode details) throws Exception {
         return switch (order) {
-            case "file" -> finish(node.member().group().send(Path.of(details.path("path").asText())));
+            case "file" ->
+                finish(node.member().group().send(Path.of(details.path("path").asText())));
             case "image" -> {
                 // One part after the other, as 'banyan preload' does.
                 JsonNode paths = details.path("paths");
@@ -52,7 +54,8 @@ public final class BuildPart implements Part {
         String digest = AppBuild.digest(blob);
         URI uri = serve("/v2/app/" + kind + "/" + digest, blob);
         return finish(BenchMember.await(
-                node.member().group().preload(uri, FetchOptions.defaults().withDigest(digest), SendOptions.defaults()), "preloading"));
+                node.member().group().preload(uri, FetchOptions.defaults().withDigest(digest), SendOptions.defaults()),
+                "preloading"));
     }
 
     private URI serve(String path, Path file) throws IOException {

@@ -1,8 +1,8 @@
 package dev.banyan.bench.distribute;
 
-import java.util.function.Function;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Who distributes the file. */

@@ -1,30 +1,35 @@
 package dev.banyan.bench.distribute;
 
-import java.util.List;
-import java.util.OptionalLong;
-import java.util.ArrayList;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.tree.config.BitRate;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.file.Files;
-import dev.banyan.bench.live.PartFleet;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.IntStream;
-import java.util.Map;
-import java.time.Duration;
-import java.util.LinkedHashMap;
+import dev.banyan.bench.distribute.RebuiltOptions.Method;
 import dev.banyan.bench.distribute.RebuiltReport.Patch;
 import dev.banyan.bench.distribute.RebuiltReport.Row;
-import dev.banyan.bench.distribute.RebuiltOptions.Method;
-import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Machine;
+import dev.banyan.bench.live.PartFleet;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.bench.live.Watcher;
+import dev.banyan.tree.config.BitRate;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+
 /** Measures the second build of an application. Every run has new processes, whose only warm-up is the first build. */
 public final class RebuiltBench {
     private static final int DIGITS = 3;
 
-    private record Run(double seconds, @Nullable Long bytesPerMember, @Nullable Patch patch, @Nullable Double siteCopies) {}
+    private record Run(
+            double seconds,
+            @Nullable Long bytesPerMember,
+            @Nullable Patch patch,
+            @Nullable Double siteCopies) {}
 
     private final RebuiltOptions options;
     private final @Nullable HostNetwork links;
@@ -51,7 +56,9 @@ public final class RebuiltBench {
      */
     public static RebuiltReport run(RebuiltOptions options, Watcher watcher) {
         watcher.doing(0, options.runs() * options.contestants().size(), "generating two builds");
-        try (HostNetwork links = options.rate().map(rate -> new HostNetwork(linkCount(options), host -> rate, Duration.ZERO)).orElse(null);
+        try (HostNetwork links = options.rate()
+                        .map(rate -> new HostNetwork(linkCount(options), host -> rate, Duration.ZERO))
+                        .orElse(null);
                 PartFleet inputs = new PartFleet()) {
             return new RebuiltBench(options, links, inputs.scratch()).measureAll(watcher);
         } catch (IOException e) {
@@ -67,7 +74,8 @@ public final class RebuiltBench {
         Map<Method, List<Run>> runs = new LinkedHashMap<>();
         int total = options.runs() * options.contestants().size();
         for (int done = 0; done < total; done++) {
-            Method method = options.contestants().get(done % options.contestants().size());
+            Method method =
+                    options.contestants().get(done % options.contestants().size());
             watcher.doing(done, total, method.label());
             try (PartFleet fleet = new PartFleet()) {
                 Run run = switch (method) {
@@ -81,11 +89,18 @@ public final class RebuiltBench {
         List<Row> rows = new ArrayList<>();
         runs.forEach((method, all) -> {
             Run middle = DistributeReport.middle(all, Run::seconds);
-            Summary seconds = Summary.of(all.stream().map(Run::seconds).toList()).rounded(DIGITS);
+            Summary seconds =
+                    Summary.of(all.stream().map(Run::seconds).toList()).rounded(DIGITS);
             rows.add(new Row(method.label(), seconds, middle.bytesPerMember(), middle.patch(), middle.siteCopies()));
         });
-        return new RebuiltReport(options.members(), options.rate().map(BitRate::bitsPerSecond).orElse(0L), options.sites(),
-                Files.size(second.jar()), Files.size(second.layer()), rows, Machine.current());
+        return new RebuiltReport(
+                options.members(),
+                options.rate().map(BitRate::bitsPerSecond).orElse(0L),
+                options.sites(),
+                Files.size(second.jar()),
+                Files.size(second.layer()),
+                rows,
+                Machine.current());
     }
 
     private Run banyan(Method method, PartFleet fleet) {
@@ -101,9 +116,16 @@ public final class RebuiltBench {
         Long bytes = bytesPerMemberSince(startBytes);
         crew.verify(second);
         List<Long> after = crew.crossSiteBytes();
-        OptionalLong entered = IntStream.range(0, after.size()).mapToLong(site -> after.get(site) - before.get(site)).max();
-        return new Run(seconds, bytes, patch,
-                entered.isEmpty() || patch.bytes() == 0 ? null : Summary.round((double) entered.getAsLong() / patch.bytes(), DIGITS));
+        OptionalLong entered = IntStream.range(0, after.size())
+                .mapToLong(site -> after.get(site) - before.get(site))
+                .max();
+        return new Run(
+                seconds,
+                bytes,
+                patch,
+                entered.isEmpty() || patch.bytes() == 0
+                        ? null
+                        : Summary.round((double) entered.getAsLong() / patch.bytes(), DIGITS));
     }
 
     /** A plain TCP copy of the layer for each member, which is the least that a pull from a registry costs. */
@@ -131,7 +153,11 @@ public final class RebuiltBench {
     }
 
     private long receivedBytes() {
-        return links == null ? 0 : IntStream.range(1, linkCount(options)).mapToLong(links::receivedBytes).sum();
+        return links == null
+                ? 0
+                : IntStream.range(1, linkCount(options))
+                        .mapToLong(links::receivedBytes)
+                        .sum();
     }
 
     private @Nullable Long bytesPerMemberSince(long startBytes) {

@@ -1,12 +1,13 @@
 package dev.banyan.bench.distribute;
 
-import java.util.List;
-import java.util.stream.Stream;
-import dev.banyan.tree.config.BitRate;
-import java.util.Optional;
-import java.util.Locale;
-import dev.banyan.bench.live.Programs;
 import dev.banyan.bench.live.Bounds;
+import dev.banyan.bench.live.Programs;
+import dev.banyan.tree.config.BitRate;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /**
  * What {@code bench distribute rebuilt} measures.
  *
@@ -14,7 +15,14 @@ import dev.banyan.bench.live.Bounds;
  * @param sizeBytes of the jar, approximately
  * @param changedBytes the size of the class that changes
  */
-public record RebuiltOptions(List<Method> contestants, int members, Optional<BitRate> rate, int sites, long sizeBytes, long changedBytes, int runs) {
+public record RebuiltOptions(
+        List<Method> contestants,
+        int members,
+        Optional<BitRate> rate,
+        int sites,
+        long sizeBytes,
+        long changedBytes,
+        int runs) {
     /** A way to deliver a build. */
     public enum Method {
         SEND_AUTO,
@@ -36,7 +44,9 @@ public record RebuiltOptions(List<Method> contestants, int members, Optional<Bit
 
         /** Returns the methods whose programs are installed. */
         public static List<Method> available() {
-            return Stream.of(values()).filter(method -> method != RSYNC || Programs.find("rsync").isPresent()).toList();
+            return Stream.of(values())
+                    .filter(method -> method != RSYNC || Programs.find("rsync").isPresent())
+                    .toList();
         }
 
         boolean patches() {
@@ -60,7 +70,8 @@ public record RebuiltOptions(List<Method> contestants, int members, Optional<Bit
             throw new IllegalArgumentException("--sites and --rate loopback cannot be combined; omit one of them");
         }
         if (!Method.available().containsAll(contestants)) {
-            throw new IllegalArgumentException("--contestants includes rsync, which is not on the PATH; install it or omit it");
+            throw new IllegalArgumentException(
+                    "--contestants includes rsync, which is not on the PATH; install it or omit it");
         }
     }
 }

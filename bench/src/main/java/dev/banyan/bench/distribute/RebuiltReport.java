@@ -1,17 +1,25 @@
 package dev.banyan.bench.distribute;
 
-import java.util.List;
-import dev.banyan.overlay.Savings;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Summary;
+import dev.banyan.overlay.Savings;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The results of {@code bench distribute rebuilt}.
  *
  * @param rateBitsPerSecond 0 on loopback
  */
-public record RebuiltReport(int members, long rateBitsPerSecond, int sites, long jarBytes, long layerBytes, List<Row> results, Machine machine) {
+public record RebuiltReport(
+        int members,
+        long rateBitsPerSecond,
+        int sites,
+        long jarBytes,
+        long layerBytes,
+        List<Row> results,
+        Machine machine) {
     /**
      * The second build with one contestant. All but {@code seconds} is from the median run.
      *
@@ -20,7 +28,12 @@ public record RebuiltReport(int members, long rateBitsPerSecond, int sites, long
      * @param patchCopiesIntoSite the most file data that entered one site, divided by the size of the patch; null without sites or without a patch
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
-    public record Row(String name, Summary seconds, @Nullable Long bytesPerMember, @Nullable Patch patch, @Nullable Double patchCopiesIntoSite) {}
+    public record Row(
+            String name,
+            Summary seconds,
+            @Nullable Long bytesPerMember,
+            @Nullable Patch patch,
+            @Nullable Double patchCopiesIntoSite) {}
 
     /**
      * What the source reported.

@@ -1,19 +1,20 @@
 package dev.banyan.bench.distribute;
 
-import java.util.List;
-import java.util.stream.Stream;
 import dev.banyan.bench.live.BenchException;
-import java.nio.file.Path;
+import dev.banyan.bench.live.Loopback;
 import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.live.Tether;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
-import dev.banyan.bench.live.Tether;
-import java.time.Duration;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Loopback;
-import dev.banyan.bench.live.Shell;
+import java.util.stream.Stream;
+
 /** An rsync daemon that serves one jar on the source's host. */
 final class RsyncDaemon implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -37,8 +38,10 @@ final class RsyncDaemon implements AutoCloseable {
                 uid = %s
                 [app]
                 path = %s
-                """.formatted(network.address(0), port, log, Files.getAttribute(jar, "unix:uid"), jar.getParent()));
-        process = new ProcessBuilder(Tether.endsWithThisProcess(command(0, "--daemon", "--no-detach", "--config=" + config)))
+                """.formatted(
+                        network.address(0), port, log, Files.getAttribute(jar, "unix:uid"), jar.getParent()));
+        process = new ProcessBuilder(
+                        Tether.endsWithThisProcess(command(0, "--daemon", "--no-detach", "--config=" + config)))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
@@ -63,7 +66,8 @@ final class RsyncDaemon implements AutoCloseable {
     void update(List<Path> copies) {
         List<CompletableFuture<String>> running = IntStream.range(0, copies.size())
                 .mapToObj(index -> CompletableFuture.supplyAsync(
-                        () -> run(index + 1, "-z", url, copies.get(index).toString()), task -> Loopback.daemon("rsync", task::run)))
+                        () -> run(index + 1, "-z", url, copies.get(index).toString()),
+                        task -> Loopback.daemon("rsync", task::run)))
                 .toList();
         running.forEach(client -> PartProcess.join(client, "rsync", Crew.TRANSFER_TIME));
     }
@@ -73,7 +77,9 @@ final class RsyncDaemon implements AutoCloseable {
     }
 
     private List<String> command(int host, String... arguments) {
-        return Stream.of(network.on(host), List.of("env", "-u", "RSYNC_PROXY", "rsync"), List.of(arguments)).flatMap(List::stream).toList();
+        return Stream.of(network.on(host), List.of("env", "-u", "RSYNC_PROXY", "rsync"), List.of(arguments))
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Override

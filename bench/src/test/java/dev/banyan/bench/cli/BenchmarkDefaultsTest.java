@@ -31,11 +31,14 @@ class BenchmarkDefaultsTest {
             @Override
             public <K> K create(Class<K> type) throws Exception {
                 return type == RebuiltBenchCommand.class
-                        ? type.cast(new RebuiltBenchCommand(RecordedConsole.piped().console()))
+                        ? type.cast(
+                                new RebuiltBenchCommand(RecordedConsole.piped().console()))
                         : CommandLine.defaultFactory().create(type);
             }
         };
-        new CommandLine(benchmark, subcommands).setCaseInsensitiveEnumValuesAllowed(true).parseArgs();
+        new CommandLine(benchmark, subcommands)
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .parseArgs();
 
         assertThat(usualTime(benchmark)).isBetween(Duration.ofSeconds(30), Duration.ofMinutes(5));
     }

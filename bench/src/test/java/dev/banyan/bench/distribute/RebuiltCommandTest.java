@@ -1,16 +1,18 @@
 package dev.banyan.bench.distribute;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Tag;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.server.CommandProcess;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.api.Assumptions;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.bench.live.Programs;
+import dev.banyan.server.CommandProcess;
+import java.io.IOException;
+import org.junit.jupiter.api.Assumptions;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
 @Tag("benchmark")
 class RebuiltCommandTest {
     private static CommandProcess distribute(String arguments) throws IOException {
@@ -30,7 +32,8 @@ class RebuiltCommandTest {
     @ParameterizedTest
     @ValueSource(strings = {"send-auto", "preload-auto"})
     void oneCopyOfThePatchEntersASite(String contestant) throws Exception {
-        JsonNode row = results("--members=3 --sites=2 --changed=200KiB --contestants=" + contestant).path(0);
+        JsonNode row = results("--members=3 --sites=2 --changed=200KiB --contestants=" + contestant)
+                .path(0);
 
         assertThat(row.at("/seconds/median").asDouble()).isPositive();
         assertThat(row.at("/patch/bytes").asLong()).isBetween(200L << 10, 400L << 10);

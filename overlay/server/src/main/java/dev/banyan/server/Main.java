@@ -1,6 +1,5 @@
 package dev.banyan.server;
 
-import dev.banyan.server.cli.image.ImageCommand;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ConsoleFactory;
 import dev.banyan.server.cli.ExitCode;
@@ -19,6 +18,7 @@ import dev.banyan.server.cli.identity.InitCommand;
 import dev.banyan.server.cli.identity.JoinCommand;
 import dev.banyan.server.cli.identity.RevokeCommand;
 import dev.banyan.server.cli.identity.TokenCommand;
+import dev.banyan.server.cli.image.ImageCommand;
 import dev.banyan.server.cli.inspect.ConsoleCommand;
 import dev.banyan.server.cli.inspect.DoctorCommand;
 import dev.banyan.server.cli.inspect.JournalCommand;

@@ -97,8 +97,9 @@ final class BulkCodec {
     private DecodedFrame read(int type, ByteBuf in) throws Refused {
         return switch (type) {
             case HAVE_MAP ->
-                new DecodedFrame.Control(new BulkFrame.HaveMap(
-                        bitmap(in, "chunks", header.chunkCount()), bitmap(in, "pages", header.pageCount())),
+                new DecodedFrame.Control(
+                        new BulkFrame.HaveMap(
+                                bitmap(in, "chunks", header.chunkCount()), bitmap(in, "pages", header.pageCount())),
                         in.isReadable() ? CompressionSupport.of(in.readUnsignedByte()) : CompressionSupport.NO);
             case HAVE -> have(in);
             case UPSTREAM -> upstream(in);
@@ -297,7 +298,8 @@ final class BulkCodec {
         }
     };
 
-    private record Encoder(ByteBufAllocator allocator, CompressionSupport compression) implements BulkFrame.Visitor<ByteBuf> {
+    private record Encoder(ByteBufAllocator allocator, CompressionSupport compression)
+            implements BulkFrame.Visitor<ByteBuf> {
         @Override
         public ByteBuf haveMap(BulkFrame.HaveMap frame) {
             byte[] chunks = frame.chunks().toBytes();

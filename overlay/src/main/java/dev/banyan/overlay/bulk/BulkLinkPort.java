@@ -46,7 +46,8 @@ final class BulkLinkPort implements LinkListener {
         this.peer = peer;
         this.role = role;
         this.compression = runner.newHandshake();
-        this.pacers = Stream.concat(runner.pacers().stream(), crossSiteLimit.stream()).toList();
+        this.pacers =
+                Stream.concat(runner.pacers().stream(), crossSiteLimit.stream()).toList();
     }
 
     /** That of the transfer: what comes in and what goes out wake no second thread. */
@@ -103,7 +104,8 @@ final class BulkLinkPort implements LinkListener {
             @Override
             public void chunk(DecodedFrame.Chunk chunk) {
                 if (chunk.compressed() && compression.own() != CompressionSupport.YES) {
-                    malformed(new DecodedFrame.Malformed("chunk " + chunk.index() + " is compressed without agreement"));
+                    malformed(
+                            new DecodedFrame.Malformed("chunk " + chunk.index() + " is compressed without agreement"));
                     return;
                 }
                 handOver(from, chunk.bytes(), payload, () -> runner.receivedChunk(BulkLinkPort.this, chunk, payload));

@@ -1,12 +1,12 @@
 package dev.banyan.overlay.bulk;
 
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.function.Function;
-import java.nio.ByteBuffer;
-import java.util.Optional;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Converts between the frame of a chunk and its compressed form, {@code u32 index, u32 plain length, zstd frame}. Any thread. */
 final class ChunkCompression {

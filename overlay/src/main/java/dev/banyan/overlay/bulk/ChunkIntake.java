@@ -1,9 +1,9 @@
 package dev.banyan.overlay.bulk;
 
-import io.netty.buffer.ByteBufAllocator;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -89,8 +89,9 @@ final class ChunkIntake {
         ByteBuf frame = payload.compressed() ? ChunkCompression.allocatePlain(wire, allocator) : wire.retain();
         memory.hold(index, frame);
         Pages.ChunkCheck digest = pages.checkOf(index);
-        Pages.ChunkCheck check =
-                payload.compressed() ? plain -> ChunkCompression.decompress(wire, plain) && digest.matches(plain) : digest;
+        Pages.ChunkCheck check = payload.compressed()
+                ? plain -> ChunkCompression.decompress(wire, plain) && digest.matches(plain)
+                : digest;
         if (!checksAtOnce) {
             verifyOnPool(index, payload, frame.retain(), check, store);
             return;
@@ -131,7 +132,8 @@ final class ChunkIntake {
             memory.heat(index, frame);
             if (payload.compressed()) {
                 memory.heatCompressed(index, payload.frame());
-                meter.savings().compressed(frame.readableBytes() - payload.frame().readableBytes());
+                meter.savings()
+                        .compressed(frame.readableBytes() - payload.frame().readableBytes());
             }
             meter.verified(nanoClock.getAsLong(), TransferFile.content(frame).readableBytes());
             calls.accept((core, now) -> core.chunkVerified(now, index));

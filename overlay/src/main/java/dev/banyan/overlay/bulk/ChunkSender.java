@@ -1,6 +1,5 @@
 package dev.banyan.overlay.bulk;
 
-import java.util.Optional;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.link.Link;
 import io.netty.buffer.ByteBuf;
@@ -8,6 +7,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 

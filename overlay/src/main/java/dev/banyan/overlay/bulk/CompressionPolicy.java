@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk;
 
 import java.util.HashSet;
 import java.util.Set;
+
 /** Decides which chunks of one transfer this node compresses. Pure; not thread-safe. */
 final class CompressionPolicy {
     /** About a quarter of what one core compresses, so a wrong decision costs little. */

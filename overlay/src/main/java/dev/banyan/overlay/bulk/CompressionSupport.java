@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk;
 
 import java.util.stream.Stream;
+
 /** Whether a node accepts compressed chunks. */
 enum CompressionSupport {
     NO(0),

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk;
 
-import java.util.HashMap;
 import io.netty.buffer.ByteBuf;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.IntPredicate;

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.tree.config.Section;
+
 /** When a node spends CPU time on patches and compression to transfer fewer bytes: {@code banyan.bulk.patch}. */
 public enum PatchMode {
     /** Unless the links are so fast that the transfer would take longer. */

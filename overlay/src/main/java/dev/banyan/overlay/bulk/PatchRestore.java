@@ -1,24 +1,25 @@
 package dev.banyan.overlay.bulk;
 
-import java.util.stream.IntStream;
-import dev.banyan.overlay.bulk.transfer.Bitmap;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.Objects;
-import java.util.function.Consumer;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import org.jspecify.annotations.Nullable;
-import dev.banyan.overlay.link.pacing.Alarm;
-import java.util.Optional;
-import java.io.IOException;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import java.util.concurrent.CompletableFuture;
-import java.nio.channels.ClosedChannelException;
-import io.netty.buffer.Unpooled;
+import dev.banyan.overlay.bulk.transfer.Bitmap;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.link.pacing.Alarm;
 import io.netty.buffer.ByteBuf;
-import java.util.function.IntPredicate;
-import java.util.BitSet;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.channels.ClosedChannelException;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Restores the chunks of a transfer from a patch, and keeps neighbours from sending them meanwhile. Each chunk is verified against its digest page, so a wrong
  * base or patch only leaves chunks missing. On the transfer's event loop, except where noted.
@@ -33,9 +34,9 @@ final class PatchRestore {
     private static final long RENEWAL_NANOS = 500_000_000;
 
     /** A download takes one chunk from its neighbours in every such interval, because container runtimes give up after 30 s without a byte. */
-private static final long TRICKLE_NANOS = 8_000_000_000L;
+    private static final long TRICKLE_NANOS = 8_000_000_000L;
 
-private enum Stage {
+    private enum Stage {
         IDLE,
         AWAITING_PATCH,
         AWAITING_PAGES,
@@ -45,7 +46,12 @@ private enum Stage {
 
     /** The parts of the runner that a restoration uses. */
     record Wiring(
-            TransferRunner runner, TransferRunner.Wiring node, TransferFile file, DiskQueue disk, Pages pages, TransferSavings savings) {}
+            TransferRunner runner,
+            TransferRunner.Wiring node,
+            TransferFile file,
+            DiskQueue disk,
+            Pages pages,
+            TransferSavings savings) {}
 
     private final Wiring wiring;
     private final TransferHeader header;
@@ -59,7 +65,7 @@ private enum Stage {
     private Stage stage = Stage.IDLE;
     private PatchSupplier.@Nullable Patch patch;
     private long startNanos;
-private boolean restoredAny;
+    private boolean restoredAny;
     private boolean writing;
     private Runnable afterWrite = () -> {};
 
@@ -82,7 +88,7 @@ private boolean restoredAny;
         if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(lacks)) {
             Optional<String> none = supplier.request(new Progress());
             startNanos = wiring.node().nanoClock().getAsLong();
-none.ifPresent(wiring.savings()::notPatched);
+            none.ifPresent(wiring.savings()::notPatched);
             stage = none.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
             holdBack();
         }
@@ -98,13 +104,13 @@ none.ifPresent(wiring.savings()::notPatched);
     }
 
     private Bitmap heldBack(long nowNanos) {
-long takenCount = header.isOpen() ? (nowNanos - startNanos) / TRICKLE_NANOS : 0;
-BitSet chunks = new BitSet();
-chunks.set((int) Math.min(takenCount, header.chunkCount()), header.chunkCount());
-return Bitmap.of(header.chunkCount(), chunks);
-}
+        long takenCount = header.isOpen() ? (nowNanos - startNanos) / TRICKLE_NANOS : 0;
+        BitSet chunks = new BitSet();
+        chunks.set((int) Math.min(takenCount, header.chunkCount()), header.chunkCount());
+        return Bitmap.of(header.chunkCount(), chunks);
+    }
 
-void pageCame() {
+    void pageCame() {
         if (stage != Stage.AWAITING_PAGES || patch == null || !wiring.pages().areAllHeld()) {
             return;
         }
@@ -119,14 +125,26 @@ void pageCame() {
             return;
         }
         int missing = lacking(0, header.chunkCount()).cardinality();
-        if (missing == 0) { cancel(); return; }
-LOG.info("the patch for {} left {} of {} chunks to receive{}", header.fileName(), missing, header.chunkCount(), failure == null ? "" : ": " + failure.getMessage());
-giveUp(failure == null ? "the previous version was modified" : "it could not be applied");
-}
+        if (missing == 0) {
+            cancel();
+            return;
+        }
+        LOG.info(
+                "the patch for {} left {} of {} chunks to receive{}",
+                header.fileName(),
+                missing,
+                header.chunkCount(),
+                failure == null ? "" : ": " + failure.getMessage());
+        giveUp(failure == null ? "the previous version was modified" : "it could not be applied");
+    }
 
-private void giveUp(String reason) { cancel(); wiring.savings().notPatched(reason); fallBack.run(); }
+    private void giveUp(String reason) {
+        cancel();
+        wiring.savings().notPatched(reason);
+        fallBack.run();
+    }
 
-/** Starts no further write. */
+    /** Starts no further write. */
     void cancel() {
         stage = Stage.OVER;
         renewal.cancel();
@@ -167,7 +185,9 @@ private void giveUp(String reason) { cancel(); wiring.savings().notPatched(reaso
     private final class Progress implements PatchSupplier.Listener {
         @Override
         public void expected() {
-            during(Stage.AWAITING_PATCH, () -> wiring.runner().handle((core, now) -> core.pagesWanted(now, header.pageCount())));
+            during(
+                    Stage.AWAITING_PATCH,
+                    () -> wiring.runner().handle((core, now) -> core.pagesWanted(now, header.pageCount())));
         }
 
         @Override
@@ -242,19 +262,20 @@ private void giveUp(String reason) { cancel(); wiring.savings().notPatched(reaso
         private void submit(ByteBuf batch, int first, CompletableFuture<Void> done) {
             BitSet wanted = lacking(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
             writing = true;
-            wiring.disk().run(
-                    () -> store(batch, first, wanted),
-                    chunks -> {
-                        if (stage == Stage.RESTORING && !chunks.isEmpty()) {
-                            report(chunks);
-                        }
-                        done.complete(null);
-                        written();
-                    },
-                    failure -> {
-                        done.completeExceptionally(failure);
-                        written();
-                    });
+            wiring.disk()
+                    .run(
+                            () -> store(batch, first, wanted),
+                            chunks -> {
+                                if (stage == Stage.RESTORING && !chunks.isEmpty()) {
+                                    report(chunks);
+                                }
+                                done.complete(null);
+                                written();
+                            },
+                            failure -> {
+                                done.completeExceptionally(failure);
+                                written();
+                            });
         }
 
         private void report(BitSet chunks) {

@@ -1,13 +1,13 @@
 package dev.banyan.overlay.bulk;
 
+import java.io.OutputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.io.OutputStream;
+
 /** Obtains the patch for one incoming transfer. Any thread; no method blocks. */
 public interface PatchSupplier {
-/** For a transfer of which nobody expects a patch. */
-PatchSupplier NONE = none("");
-
+    /** For a transfer of which nobody expects a patch. */
+    PatchSupplier NONE = none("");
 
     /** A patch together with its base. */
     interface Patch {

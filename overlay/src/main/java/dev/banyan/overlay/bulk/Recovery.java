@@ -69,23 +69,23 @@ final class Recovery {
     private Runnable afterCopy = () -> {};
     private final DeltaTransfer reuse;
     private final PatchRestore patch;
-private boolean hasPrevious;
+    private boolean hasPrevious;
 
     /** @param lacks whether the core waits for a chunk that has not come yet */
     Recovery(PatchRestore.Wiring parts, TransferMeter meter, IntPredicate lacks) {
-this.header = parts.runner().header();
-this.file = parts.file();
-this.disk = parts.disk();
-this.pages = parts.pages();
-this.meter = meter;
-this.lacks = lacks;
-this.calls = parts.runner()::handle;
-IntPredicate isMissing = index -> lacks.test(index) && !right.get(index);
-this.reuse = new DeltaTransfer(header, file, disk, pages, isMissing, this::tellFound, this::tell);
-this.patch = new PatchRestore(parts, isMissing, this::tellFound, this::continueWithoutPatch);
-}
+        this.header = parts.runner().header();
+        this.file = parts.file();
+        this.disk = parts.disk();
+        this.pages = parts.pages();
+        this.meter = meter;
+        this.lacks = lacks;
+        this.calls = parts.runner()::handle;
+        IntPredicate isMissing = index -> lacks.test(index) && !right.get(index);
+        this.reuse = new DeltaTransfer(header, file, disk, pages, isMissing, this::tellFound, this::tell);
+        this.patch = new PatchRestore(parts, isMissing, this::tellFound, this::continueWithoutPatch);
+    }
 
-/** Begins; the core hears {@link TransferCore#recovered} or {@link TransferCore#storeFailed} in the end, unless this is cancelled. */
+    /** Begins; the core hears {@link TransferCore#recovered} or {@link TransferCore#storeFailed} in the end, unless this is cancelled. */
     void begin() {
         disk.run(file::open, this::opened, this::failed);
     }
@@ -127,16 +127,18 @@ this.patch = new PatchRestore(parts, isMissing, this::tellFound, this::continueW
             checkNext();
         }
         patch.pageCame();
-reuse.pageCame();
+        reuse.pageCame();
     }
 
     /** Looks at nothing more and tells nothing. */
     void cancel() {
-        cancelled = true; abandon();
+        cancelled = true;
+        abandon();
     }
 
     /** The file is given up: what may be here is of no use any more. */
-    void abandon() { patch.cancel();
+    void abandon() {
+        patch.cancel();
         reuse.cancel();
     }
 
@@ -276,11 +278,18 @@ reuse.pageCame();
 
     /** @return whether the core was told that any chunk may be in it */
     private boolean reusePrevious() {
-        return patch.begin() || searchPrevious(); }
+        return patch.begin() || searchPrevious();
+    }
 
-private boolean searchPrevious() { return hasPrevious && reuse.begin(foundBytes > 0 || !right.isEmpty()); }
+    private boolean searchPrevious() {
+        return hasPrevious && reuse.begin(foundBytes > 0 || !right.isEmpty());
+    }
 
-private void continueWithoutPatch() { if (!searchPrevious()) { tellWhatMayBeHere(); } }
+    private void continueWithoutPatch() {
+        if (!searchPrevious()) {
+            tellWhatMayBeHere();
+        }
+    }
 
     private void copyNext() {
         copying = !cancelled;

@@ -213,11 +213,14 @@ final class TransferFile {
      * @param page the digests of its page, as they travel; asked for once per page
      */
     void store(int index, ByteBuf frame, Supplier<byte[]> page) throws StoreException {
-        storeContent(index, content(frame), page); }
+        storeContent(index, content(frame), page);
+    }
 
-/** As {@link #store}, for the bytes of the chunk alone. */
-void storeContent(int index, ByteBuf content, Supplier<byte[]> page) throws StoreException {
-IncomingFile store = open(); store.write(header.chunkOffset(index), content.duplicate()); checksums.put(index, content);
+    /** As {@link #store}, for the bytes of the chunk alone. */
+    void storeContent(int index, ByteBuf content, Supplier<byte[]> page) throws StoreException {
+        IncomingFile store = open();
+        store.write(header.chunkOffset(index), content.duplicate());
+        checksums.put(index, content);
         store.claim(index, page);
     }
 

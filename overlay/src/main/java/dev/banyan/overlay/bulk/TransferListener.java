@@ -30,9 +30,11 @@ public interface TransferListener {
     }
 
     /** Supplies the patch; asked once, by the thread that creates the runner. */
-default PatchSupplier patches() { return PatchSupplier.NONE; }
+    default PatchSupplier patches() {
+        return PatchSupplier.NONE;
+    }
 
-/** Decides whether the received file may take its name; asked once, by the thread that creates the runner. */
+    /** Decides whether the received file may take its name; asked once, by the thread that creates the runner. */
     default CommitGuard admission() {
         return CommitGuard.ALWAYS;
     }

@@ -144,15 +144,7 @@ public final class TransferRunner {
                 wiring.loop(),
                 wiring.nanoClock());
         intake = new ChunkIntake(
-                core.header(),
-                disk,
-                writes,
-                core::lacksChunks,
-                memory,
-                pages,
-                meter,
-                wiring,
-                this::handle);
+                core.header(), disk, writes, core::lacksChunks, memory, pages, meter, wiring, this::handle);
         sender = new ChunkSender(wiring, file, disk, memory, meter, this::handle);
         wake = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handle(TransferCore::tick));
         snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.transfer.SavedBytes;
+
 /** Counts the bytes of one transfer that this node did not have to receive. Used on the transfer's event loop only. */
 final class TransferSavings {
     private long compression;

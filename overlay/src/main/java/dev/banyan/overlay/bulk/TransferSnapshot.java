@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk;
 
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;

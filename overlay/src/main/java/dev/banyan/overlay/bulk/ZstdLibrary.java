@@ -1,9 +1,9 @@
 package dev.banyan.overlay.bulk;
 
-import java.nio.ByteBuffer;
 import com.github.luben.zstd.Zstd;
 import com.github.luben.zstd.ZstdException;
 import com.github.luben.zstd.util.Native;
+import java.nio.ByteBuffer;
 
 /** The only class that refers to zstd-jni, which may be missing. All buffers are direct. Any thread. */
 final class ZstdLibrary {

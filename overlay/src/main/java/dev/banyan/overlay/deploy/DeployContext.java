@@ -47,7 +47,9 @@ record DeployContext(
 
     /** By environment or, for a repository of pushed images, by version. */
     SortedMap<String, Ledger> trusted(String name) {
-        return ImageVersions.isName(name) ? records.images().ledgers(host.group(), name) : records.trusted(host.group(), name);
+        return ImageVersions.isName(name)
+                ? records.images().ledgers(host.group(), name)
+                : records.trusted(host.group(), name);
     }
 
     Ledger trusted(DeploymentKey key) {

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Intent;
@@ -192,9 +192,8 @@ final class DeployedName {
             History history = versions.history();
             // Later than every release and rollback so far, so that none of them returns after the deployment has been
             // removed.
-            VersionMetadata deployed = version.metadata()
-                    .deployed(
-                            keepVersions, history.applied().millis() + 1);
+            VersionMetadata deployed =
+                    version.metadata().deployed(keepVersions, history.applied().millis() + 1);
             History next = history.release(deployed.asVersion(version.number(), clock.millis())
                     .stamped(new ReleaseStamp(deployed.sentMillis(), activation)));
             versions.activate(version, next);

@@ -1,12 +1,9 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.Comparator;
-import dev.banyan.overlay.deploy.core.PushedImage;
-import java.util.Collections;
-import java.util.Iterator;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.records.RecordService;
 import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.core.DurableRecord;
@@ -15,6 +12,9 @@ import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Revocation;
 import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -198,17 +198,22 @@ public final class DeploymentRecords {
             // A record that members cannot read would remove all its tags.
             changed.values().forEach(page -> ImagePage.decode(self, page.encode()));
             changed.entrySet().stream()
-                    .sorted(Comparator.comparing(page -> Collections.disjoint(page.getValue().images(), added)))
+                    .sorted(Comparator.comparing(
+                            page -> Collections.disjoint(page.getValue().images(), added)))
                     .forEachOrdered(page -> write(page.getKey(), page.getValue().encode(), "the images"));
         }
     }
 
     private void write(String key, byte[] body, String subject) {
         try {
-            service.write(key, body, self::equals).orTimeout(1, TimeUnit.MINUTES).join();
+            service.write(key, body, self::equals)
+                    .orTimeout(1, TimeUnit.MINUTES)
+                    .join();
         } catch (CompletionException e) {
             throw new OverlayException(
-                    "cannot record " + subject + ": " + Objects.requireNonNullElse(e.getCause(), e).getMessage(), e);
+                    "cannot record " + subject + ": "
+                            + Objects.requireNonNullElse(e.getCause(), e).getMessage(),
+                    e);
         }
     }
 

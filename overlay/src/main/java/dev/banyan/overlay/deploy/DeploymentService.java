@@ -62,7 +62,8 @@ public final class DeploymentService {
         this.imageThread = new DeployThread(host.self().name() + "-image");
         DeployContext imageContext = context.on(imageThread);
         this.images = new ImageFollowers(imageContext, root);
-        this.imageCommands = new ImageCommands(imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state), savings);
+        this.imageCommands = new ImageCommands(
+                imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state), savings);
         wiring.transfers().acceptDeployed(header -> followers.accept(header).or(() -> images.accept(header)));
     }
 
@@ -131,9 +132,11 @@ public final class DeploymentService {
     public List<ServedImage> servedImages(String repository) {
         Optional<ImageFollower> follower = images.of(repository);
         return images.selected(repository).stream()
-                .map(image -> new ServedImage(image.tag(), image.digest(),
+                .map(image -> new ServedImage(
+                        image.tag(),
+                        image.digest(),
                         follower.flatMap(one -> one.layout(image.content())),
- follower.filter(one -> one.hasArrived(image.content())).isPresent(),
+                        follower.filter(one -> one.hasArrived(image.content())).isPresent(),
                         () -> follower.ifPresent(one -> one.verify(image.content()))))
                 .toList();
     }

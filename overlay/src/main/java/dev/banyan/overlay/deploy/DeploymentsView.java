@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentPlan;
@@ -9,6 +8,7 @@ import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.MigrationDecision;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.RollbackOptions;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.CommandRefusedException;
 import dev.banyan.overlay.deploy.core.Commands;
@@ -33,11 +33,17 @@ import java.util.function.Supplier;
  *
  * @param named the environment, normalized; empty to use the only one of each name
  */
-record DeploymentsView(DeployContext context, OperatorCommands commands, StatusQueries queries, SavingsSurvey saved, Optional<String> named)
+record DeploymentsView(
+        DeployContext context,
+        OperatorCommands commands,
+        StatusQueries queries,
+        SavingsSurvey saved,
+        Optional<String> named)
         implements Deployments {
     @Override
     public Deployments environment(String environment) {
-        return new DeploymentsView(context, commands, queries, saved, Optional.of(DeploymentKey.normalized(environment)));
+        return new DeploymentsView(
+                context, commands, queries, saved, Optional.of(DeploymentKey.normalized(environment)));
     }
 
     /** The environments in use or, if there are none, the removed ones. */

@@ -1,31 +1,32 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.release.receive.ReceivedDirectories;
-import dev.banyan.overlay.Savings;
-import java.util.concurrent.CompletionStage;
-import java.util.Map;
-import java.nio.file.Path;
-import java.util.TreeMap;
-import dev.banyan.overlay.OverlayException;
-import java.util.function.Function;
-import java.util.List;
-import java.util.OptionalInt;
-import java.util.stream.Collectors;
-import java.util.SortedMap;
-import dev.banyan.overlay.deploy.core.PushedImage;
-import java.util.function.Predicate;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.overlay.security.CertificateNames;
-import java.util.HashMap;
-import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.DirectoryOptions;
-import dev.banyan.overlay.text.NameList;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
-import java.util.ArrayList;
-import java.time.Duration;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.text.NameList;
 import java.io.IOException;
-import java.util.stream.Stream;
+import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** Pushes and removes images, after checking that the members would follow. Thread-safe; no method blocks. */
 public final class ImageCommands {
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -98,32 +99,55 @@ public final class ImageCommands {
                 .filter(state -> state.kind() == ImageState.Kind.REFUSED)
                 .distinct()
                 .limit(NAMES_MAX)
-                .map(state -> NameList.abbreviated(members(replies, reply -> reply.state().equals(state)), NAMES_MAX) + " (" + state.detail() + ")")
+                .map(state -> NameList.abbreviated(
+                                members(replies, reply -> reply.state().equals(state)), NAMES_MAX) + " ("
+                        + state.detail() + ")")
                 .collect(Collectors.joining(", "));
     }
 
     private Result record(List<Source> sources, Options options) {
         Map<String, Content> stored = new HashMap<>();
-        Function<Source, Content> content = source -> stored.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source));
+        Function<Source, Content> content =
+                source -> stored.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source));
         ImageCatalog catalog = catalog();
         String selector = options.selector();
-        PushedImage.Push push = new PushedImage.Push(RANDOM.nextLong(), CertificateNames.normalized(context.self()),
-                catalog.nextMillis(System.currentTimeMillis()), selector);
+        PushedImage.Push push = new PushedImage.Push(
+                RANDOM.nextLong(),
+                CertificateNames.normalized(context.self()),
+                catalog.nextMillis(System.currentTimeMillis()),
+                selector);
         List<PushedImage> added = sources.stream()
-                .map(source -> new PushedImage(push, source.repository(), source.tag(), source.digest(), content.apply(source),
+                .map(source -> new PushedImage(
+                        push,
+                        source.repository(),
+                        source.tag(),
+                        source.digest(),
+                        content.apply(source),
                         options.pin() || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep().orElseGet(() -> catalog.keep(source.repository(), selector))))
                 .toList();
         List<PushedImage> expired = catalog.expiredBy(added);
-        context.records().writeImages(context.host().group(), added, Stream.concat(expired.stream(), catalog.repeatedBy(added).stream()).toList());
+        context.records()
+                .writeImages(
+                        context.host().group(),
+                        added,
+                        Stream.concat(expired.stream(), catalog.repeatedBy(added).stream())
+                                .toList());
         return new Result(added, expired);
     }
 
     private Content store(Source image) {
         String name = ImageVersions.name(context.host().group(), image.repository());
         try (DeploySource source = DeploySource.open(
-                image.layout(), DirectoryOptions.defaults().withKeepVersions(0), List.of(), context.host().temporaryFile(name))) {
-            return source.store(context.storage().directories(), context.directory().orElseThrow(), name, context.host().self());
+                image.layout(),
+                DirectoryOptions.defaults().withKeepVersions(0),
+                List.of(),
+                context.host().temporaryFile(name))) {
+            return source.store(
+                    context.storage().directories(),
+                    context.directory().orElseThrow(),
+                    name,
+                    context.host().self());
         } catch (IOException e) {
             throw new OverlayException("cannot store " + image.repository() + " on this node: " + e.getMessage(), e);
         }
@@ -143,7 +167,8 @@ public final class ImageCommands {
     private CompletableFuture<Void> removalConfirmed() {
         long written = revision();
         String failure = "the removal is recorded, but has not yet reached ";
-        Predicate<ImageSurveys.Reply> isPending = reply -> reply.state().kind() == ImageState.Kind.SILENT || (follows(reply) && reply.revision() < written);
+        Predicate<ImageSurveys.Reply> isPending = reply ->
+                reply.state().kind() == ImageState.Kind.SILENT || (follows(reply) && reply.revision() < written);
         return awaitNone("", isPending, failure, 1).thenAccept(replies -> {
             if (replies.values().stream().noneMatch(ImageCommands::follows)) {
                 throw new OverlayException(failure + "any member with a mirror; check 'banyan members'");
@@ -152,7 +177,8 @@ public final class ImageCommands {
     }
 
     /** A member that serves an image and does not follow this node would ignore its removal. */
-    private CompletableFuture<List<PushedImage>> requireAuthorised(List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> own) {
+    private CompletableFuture<List<PushedImage>> requireAuthorised(
+            List<PushedImage> images, SortedMap<String, ImageSurveys.Reply> own) {
         if (images.isEmpty()) {
             throw new OverlayException("there is no such image; 'banyan image list' shows the pushed ones");
         }
@@ -165,8 +191,9 @@ public final class ImageCommands {
                 List<String> ignoring = new ArrayList<>(members(replies, ImageCommands::follows));
                 ignoring.removeAll(members(own, ImageCommands::follows));
                 if (!ignoring.isEmpty() && !probe.author().equalsIgnoreCase(context.self())) {
-                    throw new OverlayException("nothing was removed, because banyan.deploy.from does not name " + context.self() + " on "
-                            + NameList.abbreviated(ignoring, NAMES_MAX) + "; run the command on a node that they follow");
+                    throw new OverlayException("nothing was removed, because banyan.deploy.from does not name "
+                            + context.self() + " on " + NameList.abbreviated(ignoring, NAMES_MAX)
+                            + "; run the command on a node that they follow");
                 }
                 return images;
             });
@@ -177,20 +204,25 @@ public final class ImageCommands {
     /** Asks the targets of a push for their states. */
     public CompletableFuture<SortedMap<String, ImageState>> states(List<PushedImage> ofOnePush) {
         PushedImage.Push push = ofOnePush.get(0).push();
-        return surveys.ask(new ImageSurveys.Probe(push.author(), push.selector(), push.id(), ofOnePush.size())).thenApply(replies -> {
-            SortedMap<String, ImageState> states = new TreeMap<>();
-            replies.forEach((member, reply) -> states.put(member, reply.state()));
-            states.values().removeIf(state -> state.kind() == ImageState.Kind.OTHER);
-            return states;
-        });
+        return surveys.ask(new ImageSurveys.Probe(push.author(), push.selector(), push.id(), ofOnePush.size()))
+                .thenApply(replies -> {
+                    SortedMap<String, ImageState> states = new TreeMap<>();
+                    replies.forEach((member, reply) -> states.put(member, reply.state()));
+                    states.values().removeIf(state -> state.kind() == ImageState.Kind.OTHER);
+                    return states;
+                });
     }
 
     /** Asks members what they saved when they received these images. */
     public CompletionStage<Savings> savings(List<PushedImage> images, List<String> members) {
-        return savings.ask(images.stream()
-                .map(image -> ReceivedDirectories.supplyName(ImageVersions.name(context.host().group(), image.repository()), image.content().version()))
-                .distinct()
-                .toList(), members);
+        return savings.ask(
+                images.stream()
+                        .map(image -> ReceivedDirectories.supplyName(
+                                ImageVersions.name(context.host().group(), image.repository()),
+                                image.content().version()))
+                        .distinct()
+                        .toList(),
+                members);
     }
 
     private long revision() {
@@ -199,31 +231,39 @@ public final class ImageCommands {
 
     /** A node that has lost its state must first receive its own records, or it could overwrite the tags in them. */
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> upToDate(String selector) {
-        return awaitNone(selector, reply -> reply.revision() > revision(),
-                "nothing was changed; try again when this node has received its earlier pushes from ", 1);
+        return awaitNone(
+                selector,
+                reply -> reply.revision() > revision(),
+                "nothing was changed; try again when this node has received its earlier pushes from ",
+                1);
     }
 
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitNone(
             String selector, Predicate<ImageSurveys.Reply> isPending, String failure, int round) {
-        return surveys.ask(new ImageSurveys.Probe(context.self(), selector, 0, 0)).thenCompose(replies -> {
-            List<String> pending = members(replies, isPending);
-            if (pending.isEmpty()) {
-                return CompletableFuture.completedFuture(replies);
-            }
-            if (round == SURVEYS_MAX) {
-                throw new OverlayException(failure + NameList.abbreviated(pending, NAMES_MAX));
-            }
-            return context.thread()
-                    .call(MemberSurveys.interval(context.host()), () -> round + 1)
-                    .thenCompose(next -> awaitNone(selector, isPending, failure, next));
-        });
+        return surveys.ask(new ImageSurveys.Probe(context.self(), selector, 0, 0))
+                .thenCompose(replies -> {
+                    List<String> pending = members(replies, isPending);
+                    if (pending.isEmpty()) {
+                        return CompletableFuture.completedFuture(replies);
+                    }
+                    if (round == SURVEYS_MAX) {
+                        throw new OverlayException(failure + NameList.abbreviated(pending, NAMES_MAX));
+                    }
+                    return context.thread()
+                            .call(MemberSurveys.interval(context.host()), () -> round + 1)
+                            .thenCompose(next -> awaitNone(selector, isPending, failure, next));
+                });
     }
 
     private static boolean follows(ImageSurveys.Reply reply) {
         return reply.state().kind() == ImageState.Kind.READY;
     }
 
-    private static List<String> members(SortedMap<String, ImageSurveys.Reply> replies, Predicate<ImageSurveys.Reply> which) {
-        return replies.entrySet().stream().filter(one -> which.test(one.getValue())).map(Map.Entry::getKey).toList();
+    private static List<String> members(
+            SortedMap<String, ImageSurveys.Reply> replies, Predicate<ImageSurveys.Reply> which) {
+        return replies.entrySet().stream()
+                .filter(one -> which.test(one.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
     }
 }

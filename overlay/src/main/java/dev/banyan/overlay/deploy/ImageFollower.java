@@ -1,24 +1,25 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.nio.file.Path;
-import dev.banyan.overlay.deploy.core.ImageStaging;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.release.VersionSupply;
-import java.util.List;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.ImageStaging;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
-import dev.banyan.overlay.deploy.core.Content;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
-import java.util.Optional;
-import java.util.LinkedHashMap;
+import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.store.StoredVersion;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** Keeps the images of one repository on this member. Runs no hook or health check. On the images' thread, unless a method states otherwise. */
 final class ImageFollower {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollower.class);
@@ -75,12 +76,15 @@ final class ImageFollower {
         Map<Content, StoredVersion> held = published.held();
         Optional<String> failure = Optional.empty();
         try {
-            ImageVersions versions = new ImageVersions(context, context.directory().orElseThrow(), name);
+            ImageVersions versions =
+                    new ImageVersions(context, context.directory().orElseThrow(), name);
             for (Content suspect : List.copyOf(suspects)) {
                 versions.verify(suspect);
                 suspects.remove(suspect);
             }
-            held = versions.find(Stream.concat(wanted.stream(), known.stream()).map(PushedImage::content).toList());
+            held = versions.find(Stream.concat(wanted.stream(), known.stream())
+                    .map(PushedImage::content)
+                    .toList());
             if (held.isEmpty() && wanted.isEmpty()) {
                 versions.delete();
             }
@@ -92,8 +96,12 @@ final class ImageFollower {
         }
         Set<Content> present = held.keySet();
         synchronized (staging) {
-            staging.lacks(context.host().nowNanos(),
-                    wanted.stream().map(PushedImage::content).filter(content -> !present.contains(content)).toList());
+            staging.lacks(
+                    context.host().nowNanos(),
+                    wanted.stream()
+                            .map(PushedImage::content)
+                            .filter(content -> !present.contains(content))
+                            .toList());
             published = new Published(Set.copyOf(wanted), held, failure);
         }
         arrived.addAll(present);
@@ -153,10 +161,12 @@ final class ImageFollower {
             if (!published.inspected().contains(image)) {
                 return ImageState.of(ImageState.Kind.FETCHING);
             }
-            return published.failure()
+            return published
+                    .failure()
                     .or(() -> staging.failure(image.content()))
                     .map(cause -> new ImageState(ImageState.Kind.FAILED, cause))
-                    .orElseGet(() -> ImageState.of(layout(image.content()).isPresent() ? ImageState.Kind.READY : ImageState.Kind.FETCHING));
+                    .orElseGet(() -> ImageState.of(
+                            layout(image.content()).isPresent() ? ImageState.Kind.READY : ImageState.Kind.FETCHING));
         }
     }
 

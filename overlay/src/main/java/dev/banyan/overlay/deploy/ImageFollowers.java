@@ -1,23 +1,24 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.Map;
-import java.nio.file.Path;
-import dev.banyan.overlay.release.store.VersionLayout;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.release.VersionSupply;
-import java.util.List;
-import java.util.Comparator;
 import dev.banyan.overlay.deploy.core.PushedImage;
-import java.util.function.Predicate;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Optional;
-import java.time.Duration;
-import java.io.IOException;
+import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.receive.Reservations;
-import org.slf4j.LoggerFactory;
+import dev.banyan.overlay.release.store.VersionLayout;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** This member's part in the pushed images of a group: keeps an {@link ImageFollower} for each repository, and responds for them. Thread-safe. */
 final class ImageFollowers {
     private static final Logger LOG = LoggerFactory.getLogger(ImageFollowers.class);
@@ -71,9 +72,10 @@ final class ImageFollowers {
         if (context.directory().isEmpty()) {
             return;
         }
-        view.repositories().forEach((name, repository) -> followers
-                .computeIfAbsent(name, absent -> new ImageFollower(context, root, name))
-                .update(view.trusted().of(repository), selected(repository)));
+        view.repositories()
+                .forEach((name, repository) -> followers
+                        .computeIfAbsent(name, absent -> new ImageFollower(context, root, name))
+                        .update(view.trusted().of(repository), selected(repository)));
         Map.copyOf(followers).forEach((name, follower) -> {
             if (!view.repositories().containsKey(name)) {
                 followers.remove(name);
@@ -116,7 +118,8 @@ final class ImageFollowers {
     }
 
     Optional<ImageFollower> of(String repository) {
-        return Optional.ofNullable(followers.get(ImageVersions.name(context.host().group(), repository)));
+        return Optional.ofNullable(
+                followers.get(ImageVersions.name(context.host().group(), repository)));
     }
 
     ImageState state(ImageSurveys.Probe probe) {
@@ -135,7 +138,10 @@ final class ImageFollowers {
         List<PushedImage> images = context.images().followed().ofPush(probe.push());
         return images.size() < probe.tagCount()
                 ? ImageState.of(ImageState.Kind.BEHIND)
-                : images.stream().map(this::state).max(Comparator.comparing(ImageState::kind)).orElseGet(() -> ImageState.of(ImageState.Kind.READY));
+                : images.stream()
+                        .map(this::state)
+                        .max(Comparator.comparing(ImageState::kind))
+                        .orElseGet(() -> ImageState.of(ImageState.Kind.READY));
     }
 
     private Optional<String> obstacle(String author) {
@@ -143,9 +149,10 @@ final class ImageFollowers {
             return Optional.of("banyan.bulk.receive-directory is not set there; set it");
         }
         if (!hasMirror) {
-            return Optional.of(isStarted
-                    ? "banyan.mirror.port is not set there; set it"
-                    : "it is embedded in an application, and has no mirror; run a standalone node there");
+            return Optional.of(
+                    isStarted
+                            ? "banyan.mirror.port is not set there; set it"
+                            : "it is embedded in an application, and has no mirror; run a standalone node there");
         }
         return context.settings().follows(author)
                 ? Optional.empty()
@@ -157,8 +164,10 @@ final class ImageFollowers {
                 .filter(other -> other.tag().equals(image.tag()))
                 .findFirst()
                 .filter(newest -> !newest.digest().equals(image.digest()))
-                .map(newest -> new ImageState(ImageState.Kind.FAILED,
-                        "a later push from " + newest.push().author() + " has moved " + image.name() + " to " + newest.digest()))
+                .map(newest -> new ImageState(
+                        ImageState.Kind.FAILED,
+                        "a later push from " + newest.push().author() + " has moved " + image.name() + " to "
+                                + newest.digest()))
                 .or(() -> of(image.repository()).map(follower -> follower.state(image)))
                 .orElseGet(() -> ImageState.of(ImageState.Kind.FETCHING));
     }
@@ -169,13 +178,17 @@ final class ImageFollowers {
         Predicate<PushedImage> isWanted = image -> image.content().equals(want.content());
         boolean mayNeed = canServe()
                 && !context.settings().from().isEmpty()
-                && (view.trusted().of(repository).stream().noneMatch(isWanted) || selected(repository).stream().anyMatch(isWanted));
+                && (view.trusted().of(repository).stream().noneMatch(isWanted)
+                        || selected(repository).stream().anyMatch(isWanted));
         return of(repository)
                 .flatMap(follower -> follower.demand(want.content()))
-                .orElseGet(() -> new SupplyPlan.Demand(mayNeed ? SupplyPlan.Need.UNDECIDED : SupplyPlan.Need.NONE, List.of()));
+                .orElseGet(() ->
+                        new SupplyPlan.Demand(mayNeed ? SupplyPlan.Need.UNDECIDED : SupplyPlan.Need.NONE, List.of()));
     }
 
     Optional<VersionSupply.Arrival> accept(TransferHeader header) {
-        return followers.values().stream().flatMap(follower -> follower.accept(header).stream()).findFirst();
+        return followers.values().stream()
+                .flatMap(follower -> follower.accept(header).stream())
+                .findFirst();
     }
 }

@@ -1,22 +1,22 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.digest.FieldReader;
-import java.util.List;
-import dev.banyan.overlay.digest.Sha256;
-import java.util.HexFormat;
-import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
-import java.util.stream.Stream;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.digest.Sha256;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.stream.Stream;
+
 /**
  * The body of one durable record: a part of the images that its author has pushed.
  *
  * @param removed the {@link PushedImage#id}s of other authors' images that it has removed
  */
 record ImagePage(List<PushedImage> images, List<Long> removed) {
-    
 
     private static final String FORMAT = "banyan-images 1";
 
@@ -39,7 +39,11 @@ record ImagePage(List<PushedImage> images, List<Long> removed) {
     }
 
     byte[] encode() {
-        return new FieldWriter().text(FORMAT).list(images, ImagePage::write).list(removed, FieldWriter::number).toBytes();
+        return new FieldWriter()
+                .text(FORMAT)
+                .list(images, ImagePage::write)
+                .list(removed, FieldWriter::number)
+                .toBytes();
     }
 
     private static void write(FieldWriter out, PushedImage image) {

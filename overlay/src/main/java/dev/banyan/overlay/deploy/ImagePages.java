@@ -1,19 +1,20 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.Map;
 import dev.banyan.overlay.OverlayException;
-import java.util.TreeMap;
-import java.util.List;
-import dev.banyan.overlay.records.core.RecordId;
-import java.util.stream.Collectors;
-import dev.banyan.overlay.records.core.RecordTable;
-import dev.banyan.overlay.deploy.core.PushedImage;
-import java.util.function.Predicate;
-import java.util.Iterator;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.Optional;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.records.core.RecordTable;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
 /** The image records of one group. Merges them, and packs an author's changes into its own. Immutable. */
 record ImagePages(Map<RecordId, ImagePage> pages) {
     /** The records that one author uses for images, so that its deployments keep the other half of its quota. */
@@ -24,7 +25,8 @@ record ImagePages(Map<RecordId, ImagePage> pages) {
                 .filter(page -> authors.test(page.getKey().author()))
                 .map(Map.Entry::getValue)
                 .toList();
-        Set<Long> removed = selected.stream().flatMap(page -> page.removed().stream()).collect(Collectors.toSet());
+        Set<Long> removed =
+                selected.stream().flatMap(page -> page.removed().stream()).collect(Collectors.toSet());
         return new ImageCatalog(selected.stream()
                 .flatMap(page -> page.images().stream())
                 .filter(image -> !removed.contains(image.id()))
@@ -37,7 +39,8 @@ record ImagePages(Map<RecordId, ImagePage> pages) {
      *
      * @param freeKeys for further records, as many as the author's quota allows
      */
-    Map<String, ImagePage> change(String author, List<PushedImage> added, List<PushedImage> removed, Iterator<String> freeKeys) {
+    Map<String, ImagePage> change(
+            String author, List<PushedImage> added, List<PushedImage> removed, Iterator<String> freeKeys) {
         Set<PushedImage> live = new HashSet<>(catalog(any -> true).all());
         removed.forEach(live::remove);
         Set<Long> recorded = pages.values().stream()
@@ -47,9 +50,13 @@ record ImagePages(Map<RecordId, ImagePage> pages) {
         Map<String, ImagePage> own = new TreeMap<>();
         pages.forEach((id, page) -> {
             if (id.author().equals(author)) {
-                own.put(id.key(), new ImagePage(
-                        page.images().stream().filter(live::contains).toList(),
-                        page.removed().stream().filter(recorded::contains).toList()));
+                own.put(
+                        id.key(),
+                        new ImagePage(
+                                page.images().stream().filter(live::contains).toList(),
+                                page.removed().stream()
+                                        .filter(recorded::contains)
+                                        .toList()));
             }
         });
         added.forEach(image -> place(new ImagePage(List.of(image), List.of()), own, freeKeys));
@@ -65,9 +72,11 @@ record ImagePages(Map<RecordId, ImagePage> pages) {
                 .filter(page -> page.getValue().plus(entry).fits())
                 .map(Map.Entry::getKey)
                 .findFirst()
-                .or(() -> own.size() < PAGES_MAX && freeKeys.hasNext() ? Optional.of(freeKeys.next()) : Optional.empty())
-                .orElseThrow(() -> new OverlayException(
-                        "this node has no room to record more tags; remove some with 'banyan image remove', lower --keep, or use another deployer"));
+                .or(() ->
+                        own.size() < PAGES_MAX && freeKeys.hasNext() ? Optional.of(freeKeys.next()) : Optional.empty())
+                .orElseThrow(
+                        () -> new OverlayException(
+                                "this node has no room to record more tags; remove some with 'banyan image remove', lower --keep, or use another deployer"));
         own.merge(key, entry, ImagePage::plus);
     }
 }

@@ -1,22 +1,23 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.Map;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.Ledger;
-import java.util.TreeMap;
 import dev.banyan.overlay.records.core.DurableRecord;
-import java.util.List;
 import dev.banyan.overlay.records.core.RecordId;
-import java.util.stream.Collectors;
-import java.util.SortedMap;
-import java.util.concurrent.CopyOnWriteArrayList;
 import dev.banyan.overlay.security.CertificateNames;
 import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import dev.banyan.overlay.deploy.core.ImageCatalog;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** The pushed images in a node's durable records, for all its groups. Thread-safe; no method blocks. */
 final class ImageRecords {
     /** The beginning of the records' keys. */
@@ -88,10 +89,14 @@ final class ImageRecords {
             ImagePages all = new ImagePages(own);
             ImageCatalog followed = all.catalog(settings::follows);
             ImageCatalog trusted = all.catalog(author -> true);
-            return new View(all, followed, trusted,
+            return new View(
+                    all,
+                    followed,
+                    trusted,
                     Stream.concat(followed.repositories().stream(), trusted.repositories().stream())
                             .distinct()
-                            .collect(Collectors.toMap(repository -> ImageVersions.name(group, repository), repository -> repository)));
+                            .collect(Collectors.toMap(
+                                    repository -> ImageVersions.name(group, repository), repository -> repository)));
         });
     }
 

@@ -27,7 +27,8 @@ public record ImageState(Kind kind, String detail) {
     }
 
     public ImageState {
-        detail = detail.substring(0, Math.min(detail.length(), DETAIL_CHARS_MAX)).replaceAll("\\p{Cc}", " ");
+        detail =
+                detail.substring(0, Math.min(detail.length(), DETAIL_CHARS_MAX)).replaceAll("\\p{Cc}", " ");
     }
 
     static ImageState of(Kind kind) {

@@ -1,17 +1,18 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.TreeMap;
-import java.util.function.Function;
-import java.util.function.BiConsumer;
-import java.util.List;
-import dev.banyan.tree.config.Names;
-import dev.banyan.overlay.TopicCodec;
-import java.util.SortedMap;
 import dev.banyan.overlay.QueryResult;
-import java.util.concurrent.CompletableFuture;
-import java.util.Collection;
 import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.state.QueryService;
+import dev.banyan.tree.config.Names;
+import java.util.Collection;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+
 /** Asks all members about a push, and responds for this one. The queries are not signed, so they change nothing. Thread-safe; no method blocks. */
 final class ImageSurveys {
     /** @param tagCount the tags of the push; 0 to ask only whether the members would accept one */
@@ -21,10 +22,15 @@ final class ImageSurveys {
     record Reply(ImageState state, long revision) {}
 
     private static final TopicCodec<Probe> PROBE = DeployMessages.codec(
-            (out, probe) -> out.text(probe.author()).text(probe.selector()).number(probe.push()).number(probe.tagCount()),
+            (out, probe) -> out.text(probe.author())
+                    .text(probe.selector())
+                    .number(probe.push())
+                    .number(probe.tagCount()),
             in -> new Probe(in.text(), LedgerCodec.selector(in), in.number(), in.number()));
     private static final TopicCodec<Reply> REPLY = DeployMessages.codec(
-            (out, reply) -> out.text(reply.state().kind().name()).text(reply.state().detail()).number(reply.revision()),
+            (out, reply) -> out.text(reply.state().kind().name())
+                    .text(reply.state().detail())
+                    .number(reply.revision()),
             in -> new Reply(new ImageState(ImageState.Kind.valueOf(in.text()), in.text()), in.number()));
 
     private final DeployContext context;
@@ -33,7 +39,9 @@ final class ImageSurveys {
     ImageSurveys(DeployContext context, QueryService queries, Function<Probe, ImageState> responder) {
         this.context = context;
         this.query = queries.reserved(QueryService.RESERVED + "image-report", PROBE, REPLY);
-        query.answer(probe -> new Reply(responder.apply(probe), context.records().images().revision(context.host().group(), probe.author())));
+        query.answer(probe -> new Reply(
+                responder.apply(probe),
+                context.records().images().revision(context.host().group(), probe.author())));
     }
 
     /** Returns the replies by member, including those that stand for targets that have not responded. */
@@ -47,10 +55,12 @@ final class ImageSurveys {
         SortedMap<String, Reply> replies = new TreeMap<>(result.answers().byMember());
         BiConsumer<Collection<String>, ImageState> assume = (members, state) -> members.stream()
                 .filter(member -> context.records().revokedAt(member).isEmpty()
-                        && DeployContext.matches(probe.selector(), context.host().labelsOf(member)))
+                        && DeployContext.matches(
+                                probe.selector(), context.host().labelsOf(member)))
                 .forEach(member -> replies.putIfAbsent(member, new Reply(state, 0)));
         assume.accept(result.failures().keySet(), ImageState.of(ImageState.Kind.SILENT));
-        assume.accept(result.answers().without(), new ImageState(ImageState.Kind.REFUSED, MemberSurveys.EARLIER_RELEASE));
+        assume.accept(
+                result.answers().without(), new ImageState(ImageState.Kind.REFUSED, MemberSurveys.EARLIER_RELEASE));
         assume.accept(context.host().vanished(), ImageState.of(ImageState.Kind.OFFLINE));
         assume.accept(result.answers().silent(), ImageState.of(ImageState.Kind.SILENT));
         replies.keySet().removeIf(member -> !Names.NODE.matcher(member).matches());

@@ -1,26 +1,27 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.Map;
-import java.nio.file.Path;
-import dev.banyan.overlay.deploy.core.Follower;
-import java.util.List;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.release.store.Versions;
-import java.nio.file.Files;
-import java.util.HashMap;
 import dev.banyan.overlay.deploy.core.Content;
-import java.util.regex.Pattern;
+import dev.banyan.overlay.deploy.core.Follower;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.durable.AtomicFile;
-import java.util.Optional;
 import dev.banyan.overlay.release.core.VersionId;
-import java.util.LinkedHashMap;
 import dev.banyan.overlay.release.store.StoredVersion;
-import java.util.UUID;
-import java.util.Collection;
+import dev.banyan.overlay.release.store.Versions;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.slf4j.LoggerFactory;
 import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** The images of one repository on disk. Each is a version of one deployed name, and an OCI layout. Blocking; one thread. */
 final class ImageVersions {
     private static final Logger LOG = LoggerFactory.getLogger(ImageVersions.class);
@@ -41,7 +42,8 @@ final class ImageVersions {
     /** The name under which members store a repository. */
     static String name(String group, String repository) {
         String readable = repository.substring(Math.max(0, repository.length() - READABLE_CHARS_MAX));
-        return "banyan-image-" + readable.replaceAll("[^a-z0-9-]", "_") + "-" + Sha256.hex(group + " " + repository).substring(0, 16);
+        return "banyan-image-" + readable.replaceAll("[^a-z0-9-]", "_") + "-"
+                + Sha256.hex(group + " " + repository).substring(0, 16);
     }
 
     static boolean isName(String name) {
@@ -56,7 +58,8 @@ final class ImageVersions {
                 .forEach(version -> intact.put(version.metadata().id(), version));
         Map<Content, StoredVersion> found = new LinkedHashMap<>();
         for (Content content : contents) {
-            Optional.ofNullable(intact.get(DeployedName.idOf(content))).ifPresent(version -> found.put(content, version));
+            Optional.ofNullable(intact.get(DeployedName.idOf(content)))
+                    .ifPresent(version -> found.put(content, version));
         }
         return found;
     }
@@ -79,7 +82,9 @@ final class ImageVersions {
             deployed.store(state);
         }
         StoredVersion newest = held.values().iterator().next();
-        if (versions.current().filter(current -> current.number() == newest.number()).isEmpty()) {
+        if (versions.current()
+                .filter(current -> current.number() == newest.number())
+                .isEmpty()) {
             deployed.activate(newest, 0, "image/" + UUID.randomUUID());
         }
     }

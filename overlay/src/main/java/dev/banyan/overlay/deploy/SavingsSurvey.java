@@ -1,24 +1,23 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.stream.Collectors;
-import java.util.TreeMap;
-import java.util.Optional;
-
-import java.util.List;
-import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.Questions;
-import java.util.regex.Pattern;
-import java.util.Map;
-import dev.banyan.overlay.TopicCodec;
-import java.util.concurrent.CompletionStage;
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
-import dev.banyan.overlay.transfers.SavingsSum;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.overlay.state.QueryService;
-import dev.banyan.overlay.release.receive.ReceivedDirectories;
-import java.util.stream.Stream;
 import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.Questions;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.transfers.SavingsSum;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
 /** Asks members what they saved when they received a version, and responds for this one. Thread-safe; no method blocks. */
 final class SavingsSurvey {
     /** A response: the components of {@link SavedBytes}. It is empty if the member remembers no transfer. */
@@ -35,9 +34,10 @@ final class SavingsSurvey {
 
     SavingsSurvey(DeployHost host, QueryService queries) {
         this.host = host;
-        this.questions = queries.reserved(QueryService.RESERVED + "deploy-savings", TopicCodec.text(), TopicCodec.text());
-        questions.answerLater(name ->
-                CompletableFuture.completedStage(host.saved(name).map(SavingsSurvey::encode).orElse("")));
+        this.questions =
+                queries.reserved(QueryService.RESERVED + "deploy-savings", TopicCodec.text(), TopicCodec.text());
+        questions.answerLater(name -> CompletableFuture.completedStage(
+                host.saved(name).map(SavingsSurvey::encode).orElse("")));
     }
 
     /** See {@link dev.banyan.overlay.Deployments#savings}. */
@@ -47,7 +47,9 @@ final class SavingsSurvey {
                 .map(DeploymentStatus.Member::name)
                 .toList();
         String version = status.generation().version();
-        return ask(version.isEmpty() ? List.of() : List.of(ReceivedDirectories.supplyName(status.plainName(), version)), current);
+        return ask(
+                version.isEmpty() ? List.of() : List.of(ReceivedDirectories.supplyName(status.plainName(), version)),
+                current);
     }
 
     /** Sums over the transfers with these names. A member counts once, with its first reason against a patch. */
@@ -60,7 +62,8 @@ final class SavingsSurvey {
         CompletionStage<Map<String, SavedBytes>> sums = CompletableFuture.completedStage(
                 targets.stream().collect(Collectors.toMap(member -> member, member -> SavedBytes.NONE)));
         for (String transfer : transfers) {
-            sums = sums.thenCompose(earlier -> questions.ask(transfer, MemberSurveys.timeout(host), asked)
+            sums = sums.thenCompose(earlier -> questions
+                    .ask(transfer, MemberSurveys.timeout(host), asked)
                     .thenApply(answers -> add(earlier, answers.byMember())));
         }
         return sums.thenApply(saved -> SavingsSum.of(saved.values(), targets.size() - saved.size()));

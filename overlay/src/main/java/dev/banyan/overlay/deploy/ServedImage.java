@@ -1,7 +1,8 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.Optional;
 import java.nio.file.Path;
+import java.util.Optional;
+
 /**
  * An image that an authorised deployer has pushed to this member.
  *

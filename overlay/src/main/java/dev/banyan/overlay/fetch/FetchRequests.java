@@ -1,6 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
@@ -13,6 +12,7 @@ import dev.banyan.overlay.fetch.core.FetchRequest;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.group.GroupContext;
 import java.io.IOException;
 import java.net.URI;
@@ -213,8 +213,8 @@ public final class FetchRequests {
     SharedCopy share(OriginContent content, FetchOptions options, PendingFetch.@Nullable Preload preload)
             throws SharedCopy.Failure {
         String key = content.cacheKey().orElseThrow();
-HttpUrl url = content.request().url();
-store().history().requested(url.server(), url.path(), key, content.bytes());
+        HttpUrl url = content.request().url();
+        store().history().requested(url.server(), url.path(), key, content.bytes());
         FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
         FetchRequest request = new FetchRequest(
                 key,

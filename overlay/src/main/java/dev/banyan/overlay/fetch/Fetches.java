@@ -1,8 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import java.util.concurrent.Executor;
-import dev.banyan.overlay.transfers.PatchHandler;
-import dev.banyan.overlay.fetch.cache.DownloadHistory;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferRunner;
@@ -20,6 +17,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.fetch.cache.DownloadHistory;
 import dev.banyan.overlay.fetch.cache.OutputFiles;
 import dev.banyan.overlay.fetch.core.DownloadFailure;
 import dev.banyan.overlay.fetch.core.Fallback;
@@ -31,6 +29,7 @@ import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.FetchHandler;
+import dev.banyan.overlay.transfers.PatchHandler;
 import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
@@ -46,6 +45,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +64,7 @@ public final class Fetches implements FetchHandler {
     private final CacheLookups lookups = new CacheLookups();
     private final FetchRequests requests;
     private final Preloads preloads;
-private final PatchHandler.Offers patches;
+    private final PatchHandler.Offers patches;
     private final OutputFiles outputs = new OutputFiles(this::leftOutput);
     /** By the name of the cache entry; any thread may read it. */
     private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
@@ -72,7 +72,7 @@ private final PatchHandler.Offers patches;
     private final Map<TransferId, CachedFile> serving = new HashMap<>();
 
     public Fetches(TransferWiring wiring, Announcer announcer, FetchResources resources, PatchHandler.Offers patches) {
-this.patches = patches;
+        this.patches = patches;
         this.wiring = wiring;
         this.group = wiring.group();
         this.resources = resources;
@@ -314,37 +314,41 @@ this.patches = patches;
     }
 
     /** Offers patches for a transfer that this node is about to announce. Blocks. */
-private void offerPatches(TransferHeader header, long limitBitsPerSecond) {
-    if (!header.isWorthReusing()) { return; }
-    DownloadHistory history = store().history();
-    for (PendingFetch pending : pendingByName.values()) {
-        // A client reads a manifest, and requests its layers, while the manifest is still being synced.
-        if (pending.copy.isComplete() && pending.copy.isInUse() && history.isManifest(pending.copy.key())) {
-            try {
-                pending.copy.awaitCommit();
-            } catch (IOException e) {
-                LOG.debug("the manifest {} was not cached", pending.name, e);
+    private void offerPatches(TransferHeader header, long limitBitsPerSecond) {
+        if (!header.isWorthReusing()) {
+            return;
+        }
+        DownloadHistory history = store().history();
+        for (PendingFetch pending : pendingByName.values()) {
+            // A client reads a manifest, and requests its layers, while the manifest is still being synced.
+            if (pending.copy.isComplete() && pending.copy.isInUse() && history.isManifest(pending.copy.key())) {
+                try {
+                    pending.copy.awaitCommit();
+                } catch (IOException e) {
+                    LOG.debug("the manifest {} was not cached", pending.name, e);
+                }
             }
         }
+        patches.sharing(header, history.basesOf(FetchCore.keyOf(header), header.fileBytes()), limitBitsPerSecond);
     }
-    patches.sharing(header, history.basesOf(FetchCore.keyOf(header), header.fileBytes()), limitBitsPerSecond);
-}
 
-/** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
-void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
-    Executor executor = header.isWorthReusing() ? resources.downloads() : Runnable::run;
-    try {
-        executor.execute(() -> {
-            try {
-                offerPatches(header, limitBitsPerSecond);
-            } finally { announce.run();
-            }
-        });
-    } catch (RejectedExecutionException e) { announce.run();
+    /** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
+    void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
+        Executor executor = header.isWorthReusing() ? resources.downloads() : Runnable::run;
+        try {
+            executor.execute(() -> {
+                try {
+                    offerPatches(header, limitBitsPerSecond);
+                } finally {
+                    announce.run();
+                }
+            });
+        } catch (RejectedExecutionException e) {
+            announce.run();
+        }
     }
-}
 
-// ---- what the core tracks
+    // ---- what the core tracks
 
     private PendingFetch addUnrequested(TransferHeader header) {
         String key = FetchCore.keyOf(header);
@@ -483,11 +487,20 @@ void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announc
             pending.copy.comesFrom(From.ORIGIN);
             pending.download = new Download(
                     header, content, resources, pending.copy.retries(), new DownloadListener(Fetches.this, header));
-            afterOffer(header, preload == null ? pending.limit : preload.limit(), () -> group.later(() -> { if (core.isDownload(header) && preload != null) {
-                    pending.preload = null;
-                    preloads.send(null, header, preload);
-                } else if (core.isDownload(header)) {
-                    wiring.tell((coordinator, now) -> coordinator.send(now, header, pending.limit, Optional.empty())); } else { patches.withdraw(header.id()); } }));
+            afterOffer(
+                    header,
+                    preload == null ? pending.limit : preload.limit(),
+                    () -> group.later(() -> {
+                        if (core.isDownload(header) && preload != null) {
+                            pending.preload = null;
+                            preloads.send(null, header, preload);
+                        } else if (core.isDownload(header)) {
+                            wiring.tell((coordinator, now) ->
+                                    coordinator.send(now, header, pending.limit, Optional.empty()));
+                        } else {
+                            patches.withdraw(header.id());
+                        }
+                    }));
         }
 
         @Override
@@ -542,10 +555,11 @@ void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announc
         }
         TransferHeader header =
                 header("cached content", file.sizeBytes(), RecipientSet.ALL, new OriginFetch(key, effect.grant()));
-        afterOffer(header, 0, () -> announce(key, header, file)); }
+        afterOffer(header, 0, () -> announce(key, header, file));
+    }
 
-private void announce(String key, TransferHeader header, CachedFile file) {
-boolean accepted = group.later(() -> {
+    private void announce(String key, TransferHeader header, CachedFile file) {
+        boolean accepted = group.later(() -> {
             serving.put(header.id(), file);
             wiring.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
             wiring.tell((coordinator, now) -> coordinator.fetched(now, key));

@@ -49,9 +49,11 @@ final class IncomingCopy implements ContentSink, SharedCopy {
         this.owner = owner;
     }
 
-    String key() { return key; }
+    String key() {
+        return key;
+    }
 
-Retries retries() {
+    Retries retries() {
         return retries;
     }
 

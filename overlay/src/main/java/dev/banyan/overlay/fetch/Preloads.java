@@ -1,6 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Transfer;
@@ -8,6 +7,7 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
@@ -109,8 +109,10 @@ public final class Preloads {
             }
             try {
                 CachedFile file = openVerified(key);
-                TransferHeader draft = fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
-fetches.afterOffer(draft, preload.limit(), () -> afterOthers(key, () -> send(key, draft, file, preload)));
+                TransferHeader draft =
+                        fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
+                fetches.afterOffer(
+                        draft, preload.limit(), () -> afterOthers(key, () -> send(key, draft, file, preload)));
                 return true;
             } catch (StoreException e) {
                 if (attempt == ATTEMPTS_MAX) {
@@ -143,7 +145,7 @@ fetches.afterOffer(draft, preload.limit(), () -> afterOthers(key, () -> send(key
     }
 
     /** @param draft the header, apart from its lease epoch */
-private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
+    private void send(String key, TransferHeader draft, CachedFile file, PendingFetch.Preload preload) {
         boolean accepted = group.later(() -> {
             OriginFetch fetch = new OriginFetch(key, group.core().nextGrant(key), true);
             send(file, draft.as(draft.fileName(), new TransferKind.Fetched(fetch)), preload);

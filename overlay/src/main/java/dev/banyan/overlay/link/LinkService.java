@@ -138,11 +138,15 @@ public final class LinkService implements AutoCloseable {
         }
     }
 
-/** The current limit of the uplink; 0 for no limit. Any thread. */
-public long upLimitBitsPerSecond() { return runtime.uplink().rate(); }
+    /** The current limit of the uplink; 0 for no limit. Any thread. */
+    public long upLimitBitsPerSecond() {
+        return runtime.uplink().rate();
+    }
 
-/** The current limit of the downlink; 0 for no limit. Any thread. */
-public long downLimitBitsPerSecond() { return runtime.downLimit().getReadLimit() * Byte.SIZE; }
+    /** The current limit of the downlink; 0 for no limit. Any thread. */
+    public long downLimitBitsPerSecond() {
+        return runtime.downLimit().getReadLimit() * Byte.SIZE;
+    }
 
     /**
      * A further limit, for some of this service's bulk links: {@link LinkListener#pacers}.

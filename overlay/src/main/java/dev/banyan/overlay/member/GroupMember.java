@@ -1,7 +1,5 @@
 package dev.banyan.overlay.member;
 
-import dev.banyan.overlay.patch.Patches;
-import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
@@ -14,6 +12,7 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.SlowReceiver;
 import dev.banyan.overlay.StateTable;
@@ -44,6 +43,7 @@ import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.patch.Patches;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.release.Releases;
 import dev.banyan.overlay.release.receive.ReceiveStorage;
@@ -197,18 +197,22 @@ public final class GroupMember implements Group {
             ControlSystem system) {
         GroupMember member = new GroupMember(name, host, services, sessions, control, system);
         member.respondToPatchQueries();
-member.deployments.start(member.lifecycle.placed());
+        member.deployments.start(member.lifecycle.placed());
         member.lifecycle.start(system);
         member.durableTopics.start();
         return member;
     }
 
     private void respondToPatchQueries() {
-state.questions().respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
-state.questions().respondTo(Patches.REPEAT, query -> session().features().patches().repeat(query));
-}
+        state.questions()
+                .respondTo(
+                        Patches.OFFER, query -> session().features().patches().offered(query));
+        state.questions()
+                .respondTo(
+                        Patches.REPEAT, query -> session().features().patches().repeat(query));
+    }
 
-private RecipientResolver.Contact contact() {
+    private RecipientResolver.Contact contact() {
         if (!awaitsContact) {
             return RecipientResolver.Contact.ESTABLISHED;
         }
@@ -229,7 +233,17 @@ private RecipientResolver.Contact contact() {
                 history,
                 services.sources());
         SessionFeatures features = new SessionFeatures(
-                wiring, storage, releases, services.fetch(), new KnownMembers(), announcer -> new Patches(new Patches.Wiring(wiring, announcer, services.patches(), state.questions(), () -> sites.live()), storage::directory, services.fetch().store()), state.actions(links));
+                wiring,
+                storage,
+                releases,
+                services.fetch(),
+                new KnownMembers(),
+                announcer -> new Patches(
+                        new Patches.Wiring(
+                                wiring, announcer, services.patches(), state.questions(), () -> sites.live()),
+                        storage::directory,
+                        services.fetch().store()),
+                state.actions(links));
         features.applyUpLimit(() -> upLimitBitsPerSecond);
         return features;
     }

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.member;
 
-import dev.banyan.overlay.patch.PatchResources;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.deploy.DeploymentRecords;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.hook.Hooks;
+import dev.banyan.overlay.patch.PatchResources;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.receive.ReceivedFiles;
 import dev.banyan.overlay.signing.SourcePolicy;
@@ -27,7 +27,8 @@ public record NodeServices(
         ReceivedFiles files,
         Hooks hooks,
         DiskPool disk,
-        FetchResources fetch, PatchResources patches,
+        FetchResources fetch,
+        PatchResources patches,
         SourcePolicy sources,
         DeploymentRecords deployments,
         Optional<Path> stateDirectory) {}

@@ -1,18 +1,18 @@
 package dev.banyan.overlay.member;
 
-import dev.banyan.overlay.patch.Patches;
-import java.util.function.Function;
-import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.Fetches;
 import dev.banyan.overlay.group.GroupFeatures;
 import dev.banyan.overlay.group.TransferFeature;
+import dev.banyan.overlay.patch.Patches;
 import dev.banyan.overlay.release.Releases;
 import dev.banyan.overlay.release.receive.ReceiveStorage;
 import dev.banyan.overlay.state.core.StateActions;
+import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.overlay.transfers.TransferWiring;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /** The features that are created anew for each session of a group. */
@@ -22,20 +22,23 @@ public final class SessionFeatures implements GroupFeatures {
     private final Lazy<FileSender> sender;
     private final Lazy<Fetches> fetches;
     private final Lazy<Patches> patches;
-private final StateActions state;
+    private final StateActions state;
 
     SessionFeatures(
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
             FetchResources fetch,
-            FileSender.Members members, Function<Announcer, Patches> patchFactory,
+            FileSender.Members members,
+            Function<Announcer, Patches> patchFactory,
             StateActions state) {
         this.wiring = wiring;
         this.transfers = new GroupTransfers(wiring, storage, releases, this::fetches, this::patches);
-this.patches = new Lazy<>(() -> patchFactory.apply(transfers));
-        this.sender = new Lazy<>(() -> new FileSender(wiring, transfers, members, releases.stamps(), patches.get().offers()));
-        this.fetches = new Lazy<>(() -> new Fetches(wiring, transfers, fetch, patches.get().offers()));
+        this.patches = new Lazy<>(() -> patchFactory.apply(transfers));
+        this.sender = new Lazy<>(() -> new FileSender(
+                wiring, transfers, members, releases.stamps(), patches.get().offers()));
+        this.fetches = new Lazy<>(
+                () -> new Fetches(wiring, transfers, fetch, patches.get().offers()));
         this.state = state;
     }
 
@@ -53,9 +56,11 @@ this.patches = new Lazy<>(() -> patchFactory.apply(transfers));
         return sender.get();
     }
 
-    Patches patches() { return patches.get(); }
+    Patches patches() {
+        return patches.get();
+    }
 
-Fetches fetches() {
+    Fetches fetches() {
         return fetches.get();
     }
 

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.patch.PatchResources;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.DiskPool;
@@ -22,6 +21,7 @@ import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.overlay.node.control.ControlPlane;
 import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.overlay.patch.PatchResources;
 import dev.banyan.overlay.records.RecordFiles;
 import dev.banyan.overlay.records.RecordService;
 import dev.banyan.overlay.records.core.DurableRecord;
@@ -141,7 +141,10 @@ final class NodeStartup {
                 new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
                 hooks,
                 disk,
-                origins, new PatchResources(settings.name(), settings.bulk().patch(), settings.send(), settings.stateDirectory()), new SourcePolicy(
+                origins,
+                new PatchResources(
+                        settings.name(), settings.bulk().patch(), settings.send(), settings.stateDirectory()),
+                new SourcePolicy(
                         settings.sources(),
                         settings.cluster(),
                         tls,

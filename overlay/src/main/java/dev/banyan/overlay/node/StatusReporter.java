@@ -202,7 +202,9 @@ final class StatusReporter {
                 pace.idle().toNanos() / NANOS,
                 pace.receivedBytes(),
                 pace.duplicateBytes(),
-                pace.rejectedChunks(), pace.savedBytes(), pace.notPatched());
+                pace.rejectedChunks(),
+                pace.savedBytes(),
+                pace.notPatched());
     }
 
     private NodeStatus.Resources resources(List<NodeStatus.Disk> space) {

@@ -1,14 +1,15 @@
 package dev.banyan.overlay.patch;
 
-import java.nio.file.Path;
-import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import java.io.IOException;
-import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import io.netty.buffer.Unpooled;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.digest.Sha256;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Path;
+
 /**
  * A version that a patch may start from.
  *
@@ -39,6 +40,7 @@ record Base(String id, boolean isNamesake, Opener opener) {
         for (int sample = 0; sample < SAMPLES && length > 0; sample++) {
             content.read((content.sizeBytes() - length) * sample / (SAMPLES - 1), length, into);
         }
-        return content.sizeBytes() + "-" + Sha256.of(samples).substring(Sha256.PREFIX.length()).substring(0, DIGITS);
+        return content.sizeBytes() + "-"
+                + Sha256.of(samples).substring(Sha256.PREFIX.length()).substring(0, DIGITS);
     }
 }

@@ -1,23 +1,24 @@
 package dev.banyan.overlay.patch;
 
-import java.util.ArrayList;
-import java.nio.file.Path;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import java.nio.file.Files;
-import java.util.Comparator;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
+import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.VersionedName;
-import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.release.store.Versions;
-import java.util.function.Supplier;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import dev.banyan.overlay.bulk.disk.SourceContent;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.io.IOException;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** Finds the versions that this node has received or downloaded, best first. Unreadable ones are omitted. Blocking; any thread. */
 final class Bases {
     private static final Logger LOG = LoggerFactory.getLogger(Bases.class);
@@ -33,7 +34,10 @@ final class Bases {
 
     /** The versions of a name in the receive directory, followed by those of the names that differ only in a version. */
     List<Base> received(String name) {
-        return receiveDirectory.get().map(directory -> at(directory.resolve(name))).orElse(List.of());
+        return receiveDirectory
+                .get()
+                .map(directory -> at(directory.resolve(name)))
+                .orElse(List.of());
     }
 
     /** As {@link #received}, in any directory. */
@@ -50,10 +54,13 @@ final class Bases {
             return;
         }
         try {
-            new Versions(path, FileOpener.SYSTEM).all().stream()
-                    .sorted(Comparator.comparingInt(StoredVersion::number).reversed())
-                    .limit(isNamesake ? VERSIONS_MAX : 1)
-                    .forEach(version -> identify(() -> version.openIgnoringTimes(FileOpener.SYSTEM), isNamesake).ifPresent(found::add));
+            new Versions(path, FileOpener.SYSTEM)
+                    .all().stream()
+                            .sorted(Comparator.comparingInt(StoredVersion::number)
+                                    .reversed())
+                            .limit(isNamesake ? VERSIONS_MAX : 1)
+                            .forEach(version -> identify(() -> version.openIgnoringTimes(FileOpener.SYSTEM), isNamesake)
+                                    .ifPresent(found::add));
         } catch (IOException e) {
             LOG.debug("cannot list the versions of {}", path, e);
         }
@@ -80,8 +87,12 @@ final class Bases {
 
     /** Whether a patch for a transfer could be of use here. */
     boolean mayExist(TransferHeader header) {
-        return header.kind().cacheKey()
-                .map(key -> cache.filter(store -> !store.history().basesOf(key, header.fileBytes()).isEmpty()).isPresent())
+        return header.kind()
+                .cacheKey()
+                .map(key -> cache.filter(store -> !store.history()
+                                .basesOf(key, header.fileBytes())
+                                .isEmpty())
+                        .isPresent())
                 .orElseGet(() -> !received(header.fileName()).isEmpty());
     }
 }

@@ -1,13 +1,14 @@
 package dev.banyan.overlay.patch;
 
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.transfers.TransferWiring;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.LinkedHashMap;
-import dev.banyan.overlay.transfers.TransferWiring;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+
 /** The offers that this member has received, and the base that it has chosen from each. On the group's event loop. */
 final class HeardOffers {
     static final String NO_BASE = "no previous version";
@@ -42,7 +43,8 @@ final class HeardOffers {
     CompletableFuture<Decision> add(Offer offer) {
         CompletableFuture<Decision> decision = of(offer.transfer())
                 .filter(earlier -> offer.repeats(earlier.offer()))
-                .map(Heard::decision).orElseGet(() -> decide(offer));
+                .map(Heard::decision)
+                .orElseGet(() -> decide(offer));
         offers.put(offer.transfer(), new Heard(offer, wiring.transfers().nowNanos(), decision));
         if (offers.size() > OFFERS_MAX) {
             offers.remove(offers.keySet().iterator().next());
@@ -53,8 +55,13 @@ final class HeardOffers {
     private CompletableFuture<Decision> decide(Offer offer) {
         TransferWiring transfers = wiring.transfers();
         Map<String, String> sites = wiring.sites().get();
-        boolean crossesSites = !Objects.equals(sites.get(offer.transfer().source()), sites.get(transfers.self().name()));
-        return policy.objection(transfers.nowNanos(), offer.source(), crossesSites, transfers.group().host().links().downLimitBitsPerSecond())
+        boolean crossesSites = !Objects.equals(
+                sites.get(offer.transfer().source()), sites.get(transfers.self().name()));
+        return policy.objection(
+                        transfers.nowNanos(),
+                        offer.source(),
+                        crossesSites,
+                        transfers.group().host().links().downLimitBitsPerSecond())
                 .map(reason -> CompletableFuture.completedFuture(Decision.against(reason)))
                 .orElseGet(() -> PatchResources.run(wiring.resources().finder, () -> choose(offer))
                         .exceptionally(failure -> Decision.against("the previous version is unreadable")));
@@ -66,16 +73,20 @@ final class HeardOffers {
         List<Base> received = isDownload ? List.of() : stored.received(offer.name());
         if (isDownload
                 ? stored.cached(offer.target()).isPresent()
-                : received.stream().anyMatch(base -> base.isNamesake() && base.id().equals(offer.target()))) {
+                : received.stream()
+                        .anyMatch(base -> base.isNamesake() && base.id().equals(offer.target()))) {
             return Decision.against("the versions are nearly identical");
         }
         for (int index = 0; index < offer.choices().size(); index++) {
             String id = offer.choices().get(index).base();
-            Optional<Base> base = isDownload ? stored.cached(id) : received.stream().filter(one -> one.id().equals(id)).findFirst();
+            Optional<Base> base = isDownload
+                    ? stored.cached(id)
+                    : received.stream().filter(one -> one.id().equals(id)).findFirst();
             if (base.isPresent()) {
                 return new Decision(base, index, "");
             }
         }
-        return Decision.against(received.isEmpty() ? NO_BASE : "the previous version is modified, or the source does not have it");
+        return Decision.against(
+                received.isEmpty() ? NO_BASE : "the previous version is modified, or the source does not have it");
     }
 }

@@ -1,15 +1,16 @@
 package dev.banyan.overlay.patch;
 
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.digest.FieldReader;
+import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.transfers.PatchHandler;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.digest.FieldReader;
-import dev.banyan.overlay.bulk.transfer.OriginFetch;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.transfers.PatchHandler;
-import dev.banyan.overlay.digest.FieldWriter;
-import dev.banyan.overlay.bulk.transfer.UntrustedText;
-import java.time.Duration;
+
 /**
  * The patches that a source can make for one transfer. It is sent to all members as a query; each responds with one byte, the index of the base that it wants,
  * or with none.
@@ -47,41 +48,66 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
     }
 
     /** Whether it concerns the content of this transfer. Offers are not signed, so they must not select an unrelated file as the base. */
-boolean describes(TransferHeader header) {
-return header.kind().cacheKey().map(key -> name.isEmpty() && target.equals(key))
- .orElseGet(() -> header.kind().isRequestedCopy() ? header.fileName().startsWith(name + "@") : header.fileName().equals(name));
-}
+    boolean describes(TransferHeader header) {
+        return header.kind()
+                .cacheKey()
+                .map(key -> name.isEmpty() && target.equals(key))
+                .orElseGet(() -> header.kind().isRequestedCopy()
+                        ? header.fileName().startsWith(name + "@")
+                        : header.fileName().equals(name));
+    }
 
-/** Whether both differ at most in their refusals. */
-boolean repeats(Offer earlier) {
-return name.equals(earlier.name) && target.equals(earlier.target) && keys().equals(earlier.keys());
-}
+    /** Whether both differ at most in their refusals. */
+    boolean repeats(Offer earlier) {
+        return name.equals(earlier.name) && target.equals(earlier.target) && keys().equals(earlier.keys());
+    }
 
-private List<String> keys() { return choices.stream().map(Choice::key).toList(); }
+    private List<String> keys() {
+        return choices.stream().map(Choice::key).toList();
+    }
 
-/** Returns a copy in which the patch with this key is refused. */
+    /** Returns a copy in which the patch with this key is refused. */
     Offer refusing(String key, String reason) {
-        return new Offer(transfer, name, target, source,
-                choices.stream().map(choice -> choice.key().equals(key) ? new Choice(choice.base(), key, reason) : choice).toList());
+        return new Offer(
+                transfer,
+                name,
+                target,
+                source,
+                choices.stream()
+                        .map(choice -> choice.key().equals(key) ? new Choice(choice.base(), key, reason) : choice)
+                        .toList());
     }
 
     /** Returns why the patch with this key is refused. */
     Optional<String> refusal(String key) {
-        return choices.stream().filter(choice -> choice.key().equals(key) && !choice.refusal().isEmpty()).map(Choice::refusal).findFirst();
+        return choices.stream()
+                .filter(choice -> choice.key().equals(key) && !choice.refusal().isEmpty())
+                .map(Choice::refusal)
+                .findFirst();
     }
 
     byte[] encode() {
         return new FieldWriter()
-                .text(transfer.toString()).text(name).text(target)
-                .flag(source.always()).flag(source.onLoopback()).number(source.limitBitsPerSecond())
-                .list(choices, (out, choice) -> out.text(choice.base()).text(choice.key()).text(choice.refusal()))
+                .text(transfer.toString())
+                .text(name)
+                .text(target)
+                .flag(source.always())
+                .flag(source.onLoopback())
+                .number(source.limitBitsPerSecond())
+                .list(
+                        choices,
+                        (out, choice) ->
+                                out.text(choice.base()).text(choice.key()).text(choice.refusal()))
                 .toBytes();
     }
 
     /** Throws {@link IllegalArgumentException} if the bytes are malformed. */
     static Offer decode(byte[] bytes) {
         FieldReader in = new FieldReader(bytes);
-        return new Offer(TransferId.parse(in.text()), in.text(), in.text(),
+        return new Offer(
+                TransferId.parse(in.text()),
+                in.text(),
+                in.text(),
                 new PatchPolicy.Source(in.flag(), in.flag(), in.number()),
                 in.list(BASES_MAX, choice -> new Choice(choice.text(), choice.text(), choice.text())));
     }

@@ -1,21 +1,22 @@
 package dev.banyan.overlay.patch;
 
-import dev.banyan.overlay.bulk.disk.VerifiedFile;
-import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import java.util.Optional;
-import java.io.IOException;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.patch.PatchDecoder;
 import dev.banyan.overlay.bulk.patch.PatchEncoder;
 import dev.banyan.overlay.bulk.patch.PatchInput;
-import io.netty.buffer.Unpooled;
 import io.netty.buffer.ByteBuf;
-import java.util.function.BooleanSupplier;
-import java.nio.channels.Channels;
-import java.nio.channels.FileChannel;
+import io.netty.buffer.Unpooled;
 import java.io.BufferedOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
 /** Runs the codec on the files of transfers, until it is cancelled. Blocking. */
 record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
 
@@ -32,7 +33,12 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
             Optional<SourceContent> patch = Optional.empty();
             try {
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file));
-                if (PatchEncoder.encode(new Input(earlier, cancelled), new Input(target, cancelled), out, patchBytesMax(target.sizeBytes()), resources::openScratch)) {
+                if (PatchEncoder.encode(
+                        new Input(earlier, cancelled),
+                        new Input(target, cancelled),
+                        out,
+                        patchBytesMax(target.sizeBytes()),
+                        resources::openScratch)) {
                     out.flush();
                     patch = Optional.of(SourceFile.nameless(resources.scratch, file, file.size()));
                 }
@@ -42,13 +48,16 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
                     file.close();
                 }
             }
-        } finally { earlier.close(); }
+        } finally {
+            earlier.close();
+        }
     }
 
     void decode(Base base, VerifiedFile patch, long targetBytes, OutputStream target) throws IOException {
         SourceContent earlier = base.opener().open();
         try {
-            PatchDecoder.decode(new Input(earlier, cancelled), new Chunks(patch), targetBytes, target, resources::openScratch);
+            PatchDecoder.decode(
+                    new Input(earlier, cancelled), new Chunks(patch), targetBytes, target, resources::openScratch);
         } finally {
             earlier.close();
         }
@@ -65,7 +74,8 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
             if (cancelled.getAsBoolean()) {
                 throw new IOException("the transfer has ended");
             }
-            content.read(position, length, Unpooled.wrappedBuffer(into, from, length).clear());
+            content.read(
+                    position, length, Unpooled.wrappedBuffer(into, from, length).clear());
         }
     }
 

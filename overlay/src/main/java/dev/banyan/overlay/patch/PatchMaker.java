@@ -1,40 +1,41 @@
 package dev.banyan.overlay.patch;
 
-import dev.banyan.overlay.group.GroupContext;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import java.util.Map;
-import java.util.stream.Stream;
-import dev.banyan.overlay.transfers.GroupTransfers;
-import dev.banyan.overlay.bulk.transfer.FileMetadata;
-import java.time.Duration;
-import dev.banyan.overlay.bulk.transfer.UntrustedText;
-import org.slf4j.LoggerFactory;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.transfers.OutgoingTransfer;
-import org.slf4j.Logger;
-import java.util.LinkedHashMap;
-import dev.banyan.overlay.transfers.PatchHandler;
-import java.util.Set;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import java.util.concurrent.ConcurrentHashMap;
-import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.transfers.TransferWiring;
-import java.util.List;
-import java.util.Optional;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.transfers.SendSettings;
-import java.io.IOException;
-import java.util.HashSet;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
-import java.util.concurrent.CompletableFuture;
+import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.transfers.GroupTransfers;
+import dev.banyan.overlay.transfers.OutgoingTransfer;
+import dev.banyan.overlay.transfers.PatchHandler;
+import dev.banyan.overlay.transfers.SendSettings;
+import dev.banyan.overlay.transfers.TransferWiring;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** The source's side: sends its offers, and makes and sends each patch that a member wants. On the group's event loop, except where noted. */
 final class PatchMaker {
     private static final Logger LOG = LoggerFactory.getLogger(PatchMaker.class);
     private static final int JOBS_MAX = 512;
-private static final int NAME_CHARS_MAX = 50;
+    private static final int NAME_CHARS_MAX = 50;
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
 
     /** Members that join together share one repetition of an offer. */
@@ -45,20 +46,25 @@ private static final int NAME_CHARS_MAX = 50;
         private final TransferHeader header;
         private final List<Base> bases;
         private final Optional<SourceContent> content;
-        
+
         /** Completes when this node has the whole new version. */
         final CompletableFuture<Void> complete = new CompletableFuture<>();
         /** The keys of the patches that members have chosen. */
         private final Set<String> wanted = new HashSet<>();
 
         private Offer offer;
-private long limitBitsPerSecond;
+        private long limitBitsPerSecond;
         private int makingCount;
         private boolean repeats;
         private volatile boolean over;
 
         /** @param content empty if the new version is a cache entry */
-        Job(TransferHeader header, Offer offer, List<Base> bases, Optional<SourceContent> content, long limitBitsPerSecond) {
+        Job(
+                TransferHeader header,
+                Offer offer,
+                List<Base> bases,
+                Optional<SourceContent> content,
+                long limitBitsPerSecond) {
             this.header = header;
             this.offer = offer;
             this.bases = bases;
@@ -97,9 +103,16 @@ private long limitBitsPerSecond;
             return;
         }
         try {
-            wiring.queries().poll(Patches.OFFER, bytesMax -> offer.encode(), RESPONSE_TIMEOUT, Optional.empty(),
-                    response -> response.value().map(Value::bytes).filter(index -> index.length == 1)
-                            .ifPresent(index -> group.later(() -> chosen(job, response.member(), index[0]))));
+            wiring.queries()
+                    .poll(
+                            Patches.OFFER,
+                            bytesMax -> offer.encode(),
+                            RESPONSE_TIMEOUT,
+                            Optional.empty(),
+                            response -> response.value()
+                                    .map(Value::bytes)
+                                    .filter(index -> index.length == 1)
+                                    .ifPresent(index -> group.later(() -> chosen(job, response.member(), index[0]))));
         } catch (OverlayException e) {
             LOG.debug("cannot offer patches for {}", job.header.id(), e);
         }
@@ -123,7 +136,10 @@ private long limitBitsPerSecond;
     }
 
     private void chosen(Job job, String member, int index) {
-        if (job.over || index < 0 || index >= job.bases.size() || !(job.header.isOpen() || job.header.recipients().include(member))) {
+        if (job.over
+                || index < 0
+                || index >= job.bases.size()
+                || !(job.header.isOpen() || job.header.recipients().include(member))) {
             return;
         }
         String key = job.offer.choices().get(index).key();
@@ -134,7 +150,8 @@ private long limitBitsPerSecond;
             scheduleHeartbeat(job);
         }
         var unused = job.complete
-                .thenCompose(ready -> PatchResources.run(wiring.resources().encoder, () -> encode(job, job.bases.get(index))))
+                .thenCompose(ready ->
+                        PatchResources.run(wiring.resources().encoder, () -> encode(job, job.bases.get(index))))
                 .whenComplete((patch, failure) -> {
                     if (failure != null) {
                         group.later(() -> failed(job, key, failure));
@@ -159,8 +176,13 @@ private long limitBitsPerSecond;
         if (job.content.isPresent()) {
             return files.encode(base, job.content.get());
         }
-        SourceContent target = job.header.kind().cacheKey().flatMap(stored::cached)
-                .orElseThrow(() -> new IOException("it was evicted from the cache")).opener().open();
+        SourceContent target = job.header
+                .kind()
+                .cacheKey()
+                .flatMap(stored::cached)
+                .orElseThrow(() -> new IOException("it was evicted from the cache"))
+                .opener()
+                .open();
         try {
             return files.encode(base, target);
         } finally {
@@ -192,13 +214,27 @@ private long limitBitsPerSecond;
         SendSettings settings = transfers.settings();
         long bytes = patch.sizeBytes();
         int stripes = settings.stripesForSome(bytes, settings.stripes());
-        TransferHeader header = new TransferHeader(transfers.nextId(), transfers.self(),
-                "patch for " + UntrustedText.abbreviate(job.header.fileName(), NAME_CHARS_MAX), bytes, FileMetadata.UNKNOWN,
-                TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes, stripes)), stripes, RecipientSet.ALL,
+        TransferHeader header = new TransferHeader(
+                transfers.nextId(),
+                transfers.self(),
+                "patch for " + UntrustedText.abbreviate(job.header.fileName(), NAME_CHARS_MAX),
+                bytes,
+                FileMetadata.UNKNOWN,
+                TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes, stripes)),
+                stripes,
+                RecipientSet.ALL,
                 new TransferKind.Fetched(new OriginFetch(key, group.core().nextGrant(key))));
-        LOG.info("made a patch of {} bytes for the {} bytes of {}", bytes, job.header.fileBytes(), job.header.fileName());
+        LOG.info(
+                "made a patch of {} bytes for the {} bytes of {}",
+                bytes,
+                job.header.fileBytes(),
+                job.header.fileName());
         offered.put(key, header.id());
-        wiring.announcer().send(new GroupTransfers.Sending(patch, new OutgoingTransfer(header, transfers)), Optional.empty(), job.limitBitsPerSecond);
+        wiring.announcer()
+                .send(
+                        new GroupTransfers.Sending(patch, new OutgoingTransfer(header, transfers)),
+                        Optional.empty(),
+                        job.limitBitsPerSecond);
         transfers.tell((coordinator, now) -> coordinator.fetched(now, key));
     }
 
@@ -208,16 +244,18 @@ private long limitBitsPerSecond;
     }
 
     /** Applies a transfer's new rate limit to its patches. */
-void limited(TransferId id, long bitsPerSecond) {
-Job job = jobs.get(id);
-if (job != null) {
-job.limitBitsPerSecond = bitsPerSecond;
-job.wanted.stream().flatMap(key -> Stream.ofNullable(offered.get(key)))
- .forEach(patch -> wiring.transfers().tell((coordinator, now) -> coordinator.limit(now, patch, bitsPerSecond)));
-}
-}
+    void limited(TransferId id, long bitsPerSecond) {
+        Job job = jobs.get(id);
+        if (job != null) {
+            job.limitBitsPerSecond = bitsPerSecond;
+            job.wanted.stream()
+                    .flatMap(key -> Stream.ofNullable(offered.get(key)))
+                    .forEach(patch -> wiring.transfers()
+                            .tell((coordinator, now) -> coordinator.limit(now, patch, bitsPerSecond)));
+        }
+    }
 
-/** This node's download is in its cache. */
+    /** This node's download is in its cache. */
     void downloaded(TransferId id) {
         Optional.ofNullable(jobs.get(id)).ifPresent(job -> job.complete.complete(null));
     }
@@ -228,14 +266,17 @@ job.wanted.stream().flatMap(key -> Stream.ofNullable(offered.get(key)))
         if (job != null) {
             job.over = true;
             if (!isReusable(job.header)) {
-                job.wanted.stream().flatMap(key -> Stream.ofNullable(offered.remove(key)))
-                        .forEach(patch -> wiring.transfers().tell((coordinator, now) -> coordinator.end(now, patch, "finished")));
+                job.wanted.stream()
+                        .flatMap(key -> Stream.ofNullable(offered.remove(key)))
+                        .forEach(patch ->
+                                wiring.transfers().tell((coordinator, now) -> coordinator.end(now, patch, "finished")));
             }
         }
         offered.forEach((key, patch) -> {
             if (patch.equals(id)) {
                 offered.remove(key);
-                jobs.values().stream().filter(other -> other.wanted.contains(key))
+                jobs.values().stream()
+                        .filter(other -> other.wanted.contains(key))
                         .forEach(other -> refuse(other, key, "the source no longer offers it"));
             }
         });

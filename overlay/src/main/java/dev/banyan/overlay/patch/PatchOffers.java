@@ -1,23 +1,24 @@
 package dev.banyan.overlay.patch;
 
-import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.PatchMode;
-import java.nio.file.Path;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.ArrayList;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import java.util.LinkedHashMap;
-import dev.banyan.overlay.transfers.PatchHandler;
-import java.util.stream.LongStream;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.transfers.TransferWiring;
-import java.util.List;
-import java.util.Optional;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.overlay.transfers.PatchHandler;
+import dev.banyan.overlay.transfers.TransferWiring;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** Finds the bases for a transfer that this node is about to announce. Any thread. */
 final class PatchOffers implements PatchHandler.Offers {
     private static final Logger LOG = LoggerFactory.getLogger(PatchOffers.class);
@@ -57,30 +58,40 @@ final class PatchOffers implements PatchHandler.Offers {
     }
 
     private List<Base> received(String name, String target) {
-        return stored.received(name).stream().filter(base -> !base.id().equals(target)).toList();
+        return stored.received(name).stream()
+                .filter(base -> !base.id().equals(target))
+                .toList();
     }
 
     @Override
     public void supplying(TransferHeader header, SourceContent content, Path name) {
-        fingerprint(header, content).ifPresent(target -> offer(
-                new Subject(header, String.valueOf(name.getFileName()), target, Optional.of(content)),
-                Bases.at(name).stream().filter(base -> !base.id().equals(target)), 0));
+        fingerprint(header, content)
+                .ifPresent(target -> offer(
+                        new Subject(header, String.valueOf(name.getFileName()), target, Optional.of(content)),
+                        Bases.at(name).stream().filter(base -> !base.id().equals(target)),
+                        0));
     }
 
     @Override
     public void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {
         if (resources.mode != PatchMode.NEVER) {
-            offer(new Subject(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
-                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.cached(key).stream()), limitBitsPerSecond);
+            offer(
+                    new Subject(header, "", header.kind().cacheKey().orElseThrow(), Optional.empty()),
+                    bases.stream().limit(Offer.BASES_MAX).flatMap(key -> stored.cached(key).stream()),
+                    limitBitsPerSecond);
         }
     }
 
     @Override
-public void withdraw(TransferId id) { transfers.group().later(() -> maker.ended(id)); }
+    public void withdraw(TransferId id) {
+        transfers.group().later(() -> maker.ended(id));
+    }
 
-/** Empty if the transfer gets no patches. */
+    /** Empty if the transfer gets no patches. */
     private Optional<String> fingerprint(TransferHeader header, SourceContent content) {
-        if (resources.mode == PatchMode.NEVER || !header.isWorthReusing() || !header.kind().sendsChunks()) {
+        if (resources.mode == PatchMode.NEVER
+                || !header.isWorthReusing()
+                || !header.kind().sendsChunks()) {
             return Optional.empty();
         }
         try {
@@ -102,8 +113,14 @@ public void withdraw(TransferId id) { transfers.group().later(() -> maker.ended(
             return;
         }
         TransferHeader header = subject.header();
-        Offer offer = new Offer(header.id(), subject.name(), subject.target(), describeSelf(limitBitsPerSecond),
-                bases.stream().map(base -> new Offer.Choice(base.id(), PatchMaker.keyOf(header, base), "")).toList());
+        Offer offer = new Offer(
+                header.id(),
+                subject.name(),
+                subject.target(),
+                describeSelf(limitBitsPerSecond),
+                bases.stream()
+                        .map(base -> new Offer.Choice(base.id(), PatchMaker.keyOf(header, base), ""))
+                        .toList());
         PatchMaker.Job job = new PatchMaker.Job(header, offer, bases, subject.content(), limitBitsPerSecond);
         if (subject.content().isPresent() || stored.cached(subject.target()).isPresent()) {
             job.complete.complete(null);
@@ -114,9 +131,15 @@ public void withdraw(TransferId id) { transfers.group().later(() -> maker.ended(
     private PatchPolicy.Source describeSelf(long transferLimit) {
         GroupHost host = transfers.group().host();
         // A node that only dials out has no address of its own.
-        boolean onLoopback = host.self().isDialable() && host.dataAddress().matches("(127\\.[0-9.]+|localhost|\\[[0:]+1\\]):[0-9]+");
-        long limit = LongStream.of(transferLimit, transfers.factory().sourceLimitBitsPerSecond(), host.links().upLimitBitsPerSecond())
-                .filter(rate -> rate > 0).min().orElse(0);
+        boolean onLoopback =
+                host.self().isDialable() && host.dataAddress().matches("(127\\.[0-9.]+|localhost|\\[[0:]+1\\]):[0-9]+");
+        long limit = LongStream.of(
+                        transferLimit,
+                        transfers.factory().sourceLimitBitsPerSecond(),
+                        host.links().upLimitBitsPerSecond())
+                .filter(rate -> rate > 0)
+                .min()
+                .orElse(0);
         return new PatchPolicy.Source(resources.mode == PatchMode.ALWAYS, onLoopback, limit);
     }
 }

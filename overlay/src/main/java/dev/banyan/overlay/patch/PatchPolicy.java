@@ -1,12 +1,13 @@
 package dev.banyan.overlay.patch;
 
 import dev.banyan.overlay.bulk.PatchMode;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.time.Duration;
+
 /** Decides for a member whether a patch is worth its CPU time. No clock, no IO; not thread-safe. */
 final class PatchPolicy {
-static final String DISABLED = "banyan.bulk.patch is never";
+    static final String DISABLED = "banyan.bulk.patch is never";
 
     /** About the rate at which a layer is diffed and then restored. */
     static final long FAST_BITS_PER_SECOND = 400_000_000;
@@ -45,7 +46,11 @@ static final String DISABLED = "banyan.bulk.patch is never";
         if (mode == PatchMode.NEVER) {
             return Optional.of(DISABLED);
         }
-        if (mode == PatchMode.ALWAYS || source.always() || crossesSites || isSlow(source.limitBitsPerSecond()) || isSlow(downLimit)) {
+        if (mode == PatchMode.ALWAYS
+                || source.always()
+                || crossesSites
+                || isSlow(source.limitBitsPerSecond())
+                || isSlow(downLimit)) {
             return Optional.empty();
         }
         boolean isFast = lastFastNanos.isPresent() && nowNanos - lastFastNanos.getAsLong() < RATE_VALID_NANOS;

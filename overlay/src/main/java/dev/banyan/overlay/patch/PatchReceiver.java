@@ -1,26 +1,27 @@
 package dev.banyan.overlay.patch;
 
-import dev.banyan.overlay.group.GroupContext;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import java.util.Map;
-import java.time.Duration;
-import dev.banyan.overlay.bulk.disk.VerifiedFile;
-import java.util.concurrent.CompletionStage;
-import dev.banyan.overlay.bulk.PatchSupplier;
-import dev.banyan.overlay.bulk.transfer.MemberState;
-import java.util.Set;
-import java.util.LinkedHashSet;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import org.jspecify.annotations.Nullable;
 import dev.banyan.overlay.bulk.ContentSink;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.HashMap;
+import dev.banyan.overlay.bulk.PatchSupplier;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.transfers.TransferWiring;
-import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.nio.charset.StandardCharsets;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
 /** The member's side: waits for the patch that it has chosen, and receives it into an unnamed file. On the group's event loop, except where noted. */
 final class PatchReceiver {
     static final String NO_OFFER = "the source offered no previous version";
@@ -29,7 +30,7 @@ final class PatchReceiver {
     private static final Duration SILENCE_MAX = Offer.HEARTBEAT.multipliedBy(4);
 
     private static final long UNREQUESTED_BYTES_MAX = 2 << 20;
-private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** A transfer of a patch to this node. */
@@ -58,7 +59,7 @@ private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
     private final GroupContext group;
     private final HeardOffers offers;
     private final Bases stored;
-    
+
     /** By key. Like {@link #requests}, at most one for each running transfer. */
     private final Map<String, Arrival> arrivals = new HashMap<>();
 
@@ -70,7 +71,6 @@ private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
         this.group = transfers.group();
         this.offers = offers;
         this.stored = stored;
-        
     }
 
     PatchSupplier supplier(TransferHeader header) {
@@ -78,12 +78,14 @@ private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
     }
 
     /** Whether a patch may take disk space. A plan can also make this node relay one that it has not requested. */
-boolean admits(TransferHeader patch) {
-return patch.fileBytes() <= UNREQUESTED_BYTES_MAX || requests.stream().anyMatch(request ->
- patch.kind().cacheKey().equals(Optional.ofNullable(request.key)) && patch.fileBytes() <= PatchFiles.patchBytesMax(request.header.fileBytes()));
-}
+    boolean admits(TransferHeader patch) {
+        return patch.fileBytes() <= UNREQUESTED_BYTES_MAX
+                || requests.stream()
+                        .anyMatch(request -> patch.kind().cacheKey().equals(Optional.ofNullable(request.key))
+                                && patch.fileBytes() <= PatchFiles.patchBytesMax(request.header.fileBytes()));
+    }
 
-ContentSink started(TransferHeader patch) {
+    ContentSink started(TransferHeader patch) {
         Arrival arrival = new Arrival(patch);
         arrivals.put(patch.kind().cacheKey().orElseThrow(), arrival);
         return arrival;
@@ -136,7 +138,8 @@ ContentSink started(TransferHeader patch) {
 
         private void askForOffer() {
             var unused = PatchResources.run(wiring.resources().finder, () -> stored.mayExist(header))
-                    .thenCompose(hasBase -> hasBase ? askSource() : CompletableFuture.completedFuture(Optional.of(HeardOffers.NO_BASE)))
+                    .thenCompose(hasBase ->
+                            hasBase ? askSource() : CompletableFuture.completedFuture(Optional.of(HeardOffers.NO_BASE)))
                     .exceptionally(failure -> Optional.of(NO_OFFER))
                     .thenAccept(refusal -> refusal.ifPresent(reason -> group.later(() -> decline(reason))));
         }
@@ -145,15 +148,23 @@ ContentSink started(TransferHeader patch) {
         private CompletionStage<Optional<String>> askSource() {
             AtomicBoolean exists = new AtomicBoolean();
             return wiring.queries()
-                    .poll(Patches.REPEAT, bytesMax -> header.id().toString().getBytes(StandardCharsets.UTF_8), REPEAT_TIMEOUT, Optional.of(header.source().name()),
-                            response -> exists.set(response.value().filter(value -> value.bytes().length > 0).isPresent()))
+                    .poll(
+                            Patches.REPEAT,
+                            bytesMax -> header.id().toString().getBytes(StandardCharsets.UTF_8),
+                            REPEAT_TIMEOUT,
+                            Optional.of(header.source().name()),
+                            response -> exists.set(response.value()
+                                    .filter(value -> value.bytes().length > 0)
+                                    .isPresent()))
                     .thenApply(over -> exists.get() ? Optional.<String>empty() : Optional.of(NO_OFFER));
         }
 
         private void tick() {
             if (!released && !group.isOver()) {
                 // Otherwise this node would take the silence for a stalled download, and claim it.
-                header.kind().cacheKey().ifPresent(target -> transfers.tell((coordinator, now) -> coordinator.fetching(now, target)));
+                header.kind()
+                        .cacheKey()
+                        .ifPresent(target -> transfers.tell((coordinator, now) -> coordinator.fetching(now, target)));
                 advance();
                 group.later(TICK, this::tick);
             }
@@ -164,12 +175,22 @@ ContentSink started(TransferHeader patch) {
             if (listener == null) {
                 return;
             }
-            Optional<HeardOffers.Heard> heard = offers.of(header.id()).filter(known -> known.decision().isDone() && known.offer().describes(header));
+            Optional<HeardOffers.Heard> heard = offers.of(header.id())
+                    .filter(known -> known.decision().isDone() && known.offer().describes(header));
             if (heard.isPresent()) {
                 HeardOffers.Decision decision = heard.get().decision().join();
-                decision.base().ifPresentOrElse(
-                        base -> await(heard.get(), base, heard.get().offer().choices().get(decision.index()).key(), listener),
-                        () -> decline(decision.reason()));
+                decision.base()
+                        .ifPresentOrElse(
+                                base -> await(
+                                        heard.get(),
+                                        base,
+                                        heard.get()
+                                                .offer()
+                                                .choices()
+                                                .get(decision.index())
+                                                .key(),
+                                        listener),
+                                () -> decline(decision.reason()));
             } else if (hasElapsed(SILENCE_MAX, startNanos)) {
                 decline(NO_OFFER);
             }
@@ -193,11 +214,13 @@ ContentSink started(TransferHeader patch) {
                 listener.arrived(patch(base, file));
             } else if (arrival != null && arrival.failed) {
                 decline("it could not be stored");
-            } else if (hasElapsed(SILENCE_MAX, Math.max(startNanos, arrival == null ? heard.nanos() : arrival.progressNanos))) {
+            } else if (hasElapsed(
+                    SILENCE_MAX, Math.max(startNanos, arrival == null ? heard.nanos() : arrival.progressNanos))) {
                 decline("it did not arrive");
-            } }
+            }
+        }
 
-private boolean hasElapsed(Duration duration, long sinceNanos) {
+        private boolean hasElapsed(Duration duration, long sinceNanos) {
             return transfers.nowNanos() - sinceNanos >= duration.toNanos();
         }
 
@@ -211,7 +234,8 @@ private boolean hasElapsed(Duration duration, long sinceNanos) {
                 @Override
                 public CompletionStage<?> restore(OutputStream target) {
                     return PatchResources.run(wiring.resources().decoder, () -> {
-                        new PatchFiles(wiring.resources(), () -> released).decode(base, file, header.fileBytes(), target);
+                        new PatchFiles(wiring.resources(), () -> released)
+                                .decode(base, file, header.fileBytes(), target);
                         return true;
                     });
                 }

@@ -1,21 +1,22 @@
 package dev.banyan.overlay.patch;
 
 import dev.banyan.overlay.bulk.PatchMode;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
 import dev.banyan.overlay.transfers.SendSettings;
-import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.nio.file.StandardOpenOption;
-import java.nio.channels.FileChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
 /** The threads and directories that the patches of all of a node's groups share. Threads exist only while there is work. Any thread. */
 public final class PatchResources {
     private static final int TASKS_MAX = 256;
@@ -35,20 +36,29 @@ public final class PatchResources {
     /** Schedules the pruning of the retained versions. */
     public PatchResources(String node, PatchMode mode, SendSettings settings, Optional<Path> stateDirectory) {
         this.mode = mode;
-        this.scratch = settings.spool().directory().or(() -> stateDirectory).orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
+        this.scratch = settings.spool()
+                .directory()
+                .or(() -> stateDirectory)
+                .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")));
         this.encoder = thread(node, "encoder");
         this.decoder = thread(node, "decoder");
         this.finder = thread(node, "finder");
         Executor writer = thread(node, "writer");
         Optional<Path> directory = stateDirectory.map(path -> path.resolve("sent"));
-        this.sent = directory.map(path -> new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer));
+        this.sent = directory.map(
+                path -> new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer));
         if (directory.filter(Files::isDirectory).isPresent()) {
             writer.execute(sent.orElseThrow()::sweep);
         }
     }
 
     private static Executor thread(String node, String role) {
-        return new ThreadPoolExecutor(0, 1, IDLE_SECONDS, TimeUnit.SECONDS, new LinkedBlockingQueue<>(TASKS_MAX),
+        return new ThreadPoolExecutor(
+                0,
+                1,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(TASKS_MAX),
                 new DefaultThreadFactory("banyan-" + node + "-patch-" + role, true));
     }
 
@@ -71,6 +81,10 @@ public final class PatchResources {
 
     /** Creates a file without a name, which therefore does not outlive the process. */
     FileChannel openScratch() throws IOException {
-        return FileChannel.open(Files.createTempFile(scratch, ".banyan-", ".patch"), StandardOpenOption.READ, StandardOpenOption.WRITE, StandardOpenOption.DELETE_ON_CLOSE);
+        return FileChannel.open(
+                Files.createTempFile(scratch, ".banyan-", ".patch"),
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                StandardOpenOption.DELETE_ON_CLOSE);
     }
 }

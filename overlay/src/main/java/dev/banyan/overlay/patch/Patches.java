@@ -1,27 +1,28 @@
 package dev.banyan.overlay.patch;
 
-import dev.banyan.overlay.bulk.PatchMode;
-import java.nio.file.Path;
-import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.TransferCore;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import java.util.Map;
-import dev.banyan.overlay.bulk.TransferRunner;
-import dev.banyan.overlay.transfers.PatchHandler;
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import dev.banyan.overlay.bulk.PatchSupplier;
-import dev.banyan.overlay.bulk.transfer.MemberState;
-import java.util.Set;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import java.util.LinkedHashSet;
 import dev.banyan.overlay.bulk.ContentSink;
-import java.util.function.Supplier;
-import dev.banyan.overlay.transfers.TransferWiring;
-import java.util.Optional;
+import dev.banyan.overlay.bulk.PatchMode;
+import dev.banyan.overlay.bulk.PatchSupplier;
+import dev.banyan.overlay.bulk.TransferRunner;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferCore;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.state.QueryService;
-import java.util.concurrent.CompletableFuture;
-import java.nio.charset.StandardCharsets;
 import dev.banyan.overlay.transfers.Announcer;
+import dev.banyan.overlay.transfers.PatchHandler;
+import dev.banyan.overlay.transfers.TransferWiring;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
 /** The patches of one session of a group. On the group's event loop, except where noted. */
 public final class Patches implements PatchHandler {
     /** The query that carries an {@link Offer}. Earlier releases relay queries, so patches also reach the members behind them. */
@@ -37,7 +38,12 @@ public final class Patches implements PatchHandler {
      *
      * @param sites the site of each member, by name
      */
-    public record Wiring(TransferWiring transfers, Announcer announcer, PatchResources resources, QueryService queries, Supplier<? extends Map<String, String>> sites) {}
+    public record Wiring(
+            TransferWiring transfers,
+            Announcer announcer,
+            PatchResources resources,
+            QueryService queries,
+            Supplier<? extends Map<String, String>> sites) {}
 
     private final Wiring wiring;
     private final PatchPolicy policy;
@@ -89,7 +95,8 @@ public final class Patches implements PatchHandler {
 
     @Override
     public PatchSupplier supplier(TransferHeader header) {
-        if (PatchHandler.carriesPatch(header) || header.isRelayedOnlyBy(wiring.transfers().self())) {
+        if (PatchHandler.carriesPatch(header)
+                || header.isRelayedOnlyBy(wiring.transfers().self())) {
             return PatchSupplier.NONE;
         }
         if (wiring.resources().mode == PatchMode.NEVER) {
@@ -113,13 +120,17 @@ public final class Patches implements PatchHandler {
 
     @Override
     public TransferRunner receive(TransferRunner.Wiring parts, TransferCore core) {
-        return receiver.admits(core.header()) ? TransferRunner.spool(parts, core, wiring.resources().scratch) : TransferRunner.relay(parts, core, "this node has not requested the patch");
-}
+        return receiver.admits(core.header())
+                ? TransferRunner.spool(parts, core, wiring.resources().scratch)
+                : TransferRunner.relay(parts, core, "this node has not requested the patch");
+    }
 
-@Override
-public void limited(TransferId id, long bitsPerSecond) { maker.limited(id, bitsPerSecond); }
+    @Override
+    public void limited(TransferId id, long bitsPerSecond) {
+        maker.limited(id, bitsPerSecond);
+    }
 
-@Override
+    @Override
     public void measured(AccessRate rate) {
         policy.measured(wiring.transfers().nowNanos(), rate.down());
     }

@@ -1,31 +1,32 @@
 package dev.banyan.overlay.patch;
 
-import java.util.concurrent.TimeUnit;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import dev.banyan.overlay.bulk.disk.FreeSpace;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.concurrent.Executor;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.time.Duration;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
-import dev.banyan.overlay.bulk.disk.VersionedName;
-import dev.banyan.overlay.durable.AtomicFile;
-import java.util.concurrent.ConcurrentHashMap;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Optional;
+import dev.banyan.overlay.bulk.disk.VersionedName;
 import dev.banyan.overlay.digest.Sha256;
-import java.io.IOException;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.RejectedExecutionException;
+import dev.banyan.overlay.durable.AtomicFile;
 import io.netty.buffer.Unpooled;
 import java.io.File;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Copies of the versions that this node has sent, as bases for the next ones. Each is the stream of a transfer, in a file named {@code 1.FAMILY.FINGERPRINT},
  * where 1 is the format. They are not synced, because recipients verify what a patch restores. Blocking; any thread.
@@ -38,9 +39,9 @@ final class SentVersions {
     private static final int BLOCK_BYTES = 256 * 1024;
 
     /** How long a send waits for the copy of its predecessor. */
-private static final int COPY_WAIT_SECONDS = 5;
+    private static final int COPY_WAIT_SECONDS = 5;
 
-private record Copy(Path path, String name, long bytes, long millis) {}
+    private record Copy(Path path, String name, long bytes, long millis) {}
 
     private final Path directory;
     private final long bytesMax;
@@ -62,7 +63,10 @@ private record Copy(Path path, String name, long bytes, long millis) {}
     /** The versions of a name and of the names that differ only in a version, newest first. */
     List<Base> of(String name) {
         String prefix = prefix(name);
-        Optional.ofNullable(pending.get(prefix)).ifPresent(copied -> copied.handle((done, failure) -> true).completeOnTimeout(false, COPY_WAIT_SECONDS, TimeUnit.SECONDS).join());
+        Optional.ofNullable(pending.get(prefix))
+                .ifPresent(copied -> copied.handle((done, failure) -> true)
+                        .completeOnTimeout(false, COPY_WAIT_SECONDS, TimeUnit.SECONDS)
+                        .join());
         return copies().stream()
                 .filter(copy -> copy.name().startsWith(prefix))
                 .map(copy -> new Base(copy.name().substring(prefix.length()), false, Base.file(copy.path())))
@@ -76,7 +80,8 @@ private record Copy(Path path, String name, long bytes, long millis) {}
         }
         String prefix = prefix(name);
         try {
-            CompletableFuture<Void> copied = CompletableFuture.runAsync(() -> write(prefix, fingerprint, content), writer);
+            CompletableFuture<Void> copied =
+                    CompletableFuture.runAsync(() -> write(prefix, fingerprint, content), writer);
             pending.put(prefix, copied);
             var unused = copied.whenComplete((done, failure) -> pending.remove(prefix, copied));
         } catch (RejectedExecutionException e) {
@@ -129,7 +134,8 @@ private record Copy(Path path, String name, long bytes, long millis) {}
             if (rank == byRank.size()) {
                 byRank.add(new ArrayList<>());
             }
-            byRank.get(rank).add(prefix.equals(sentPrefix) ? 0 : byRank.get(rank).size(), copy);
+            byRank.get(rank)
+                    .add(prefix.equals(sentPrefix) ? 0 : byRank.get(rank).size(), copy);
         }
         long oldestMillis = System.currentTimeMillis() - AGE_MAX.toMillis();
         long freeBytes = roomBytes;

@@ -1,10 +1,10 @@
 package dev.banyan.overlay.release;
 
-import java.nio.file.Path;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.overlay.release.scan.SentDirectory;
+import java.nio.file.Path;
 import java.util.List;
 
 /** Starts the transfers that rollbacks and deployments need. Any thread. */

@@ -88,7 +88,12 @@ public final class VersionSupply {
                     : storage.directories().supply(directory.get(), request.name(), request.version());
             if (stored.isPresent()) {
                 String fileName = ReceivedDirectories.supplyName(request.name(), request.version());
-                sender.get().supply(fileName, stored.get(), directory.orElseThrow().resolve(request.name()), List.of(request.member()));
+                sender.get()
+                        .supply(
+                                fileName,
+                                stored.get(),
+                                directory.orElseThrow().resolve(request.name()),
+                                List.of(request.member()));
             }
             return stored.isPresent();
         } catch (IOException e) {

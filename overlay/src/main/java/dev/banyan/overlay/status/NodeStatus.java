@@ -1,9 +1,9 @@
 package dev.banyan.overlay.status;
 
-import java.util.Objects;
-import java.util.Map;
 import dev.banyan.overlay.TopicStats;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
 

@@ -77,12 +77,17 @@ public final class FileSender implements ReleaseSender {
     private final ReleaseStamps stamps;
     private final CompletableFuture<String> ended;
     private final Spool spool;
-private final PatchHandler.Offers patches;
+    private final PatchHandler.Offers patches;
     /** The names that this node has sent, least recent first. Their recipients probably have a previous version. */
     private final Set<String> sentNames = new LinkedHashSet<>();
 
-    public FileSender(TransferWiring wiring, Announcer announcer, Members members, ReleaseStamps stamps, PatchHandler.Offers patches) {
-this.patches = patches;
+    public FileSender(
+            TransferWiring wiring,
+            Announcer announcer,
+            Members members,
+            ReleaseStamps stamps,
+            PatchHandler.Offers patches) {
+        this.patches = patches;
         this.wiring = wiring;
         this.settings = wiring.settings();
         this.announcer = announcer;
@@ -187,7 +192,7 @@ this.patches = patches;
         version.signature().ifPresent(signed -> transfer.presigned(signed.signature()));
         // Nobody else takes it, so it must not occupy a place among the transfers that are on offer.
         transfer.completion().thenRun(() -> transfer.cancel("finished"));
-patches.supplying(transfer.header(), version.content(), name);
+        patches.supplying(transfer.header(), version.content(), name);
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),
                 inline(version.content()),
@@ -317,7 +322,7 @@ patches.supplying(transfer.header(), version.content(), name);
         Optional<InlineContent> content = options.rehearsal() ? Optional.empty() : inline(source);
         OutgoingTransfer transfer = new OutgoingTransfer(header, wiring);
         patches.sending(header, source, options.limitBitsPerSecond());
-return begin(new GroupTransfers.Sending(source, transfer), content, options);
+        return begin(new GroupTransfers.Sending(source, transfer), content, options);
     }
 
     private OutgoingTransfer begin(GroupTransfers.Sending send, Optional<InlineContent> content, SendOptions options) {
@@ -444,8 +449,9 @@ return begin(new GroupTransfers.Sending(source, transfer), content, options);
         TransferId id = wiring.nextId();
         try {
             int stripes = stripes(source.sizeBytes(), recipients);
-            boolean isAgain = isSentAgain(fileName, dryRun.isPresent()) || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
-int preferred = isAgain
+            boolean isAgain = isSentAgain(fileName, dryRun.isPresent())
+                    || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
+            int preferred = isAgain
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
                     : settings.preferredChunkBytes(source.sizeBytes(), stripes);
             int chunk = TransferHeader.chunkBytesFor(

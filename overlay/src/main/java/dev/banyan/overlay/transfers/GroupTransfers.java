@@ -1,7 +1,7 @@
 package dev.banyan.overlay.transfers;
 
-import dev.banyan.overlay.bulk.PatchSupplier;
 import dev.banyan.overlay.bulk.ContentSink;
+import dev.banyan.overlay.bulk.PatchSupplier;
 import dev.banyan.overlay.bulk.SourceCheck;
 import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
@@ -92,11 +92,11 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     private final ReceiveStorage storage;
     private final Releases releases;
     private final Supplier<? extends FetchHandler> fetches;
-private final Supplier<? extends PatchHandler> patches;
+    private final Supplier<? extends PatchHandler> patches;
     private final Map<TransferId, Run> running = new HashMap<>();
     private final Map<TransferId, Sending> sending = new HashMap<>();
     private long runs;
-private boolean knowsOffers;
+    private boolean knowsOffers;
     /** Called when the last transfer has closed; null until {@link #close}. */
     private @Nullable Runnable afterLast;
 
@@ -107,7 +107,8 @@ private boolean knowsOffers;
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            Supplier<? extends FetchHandler> fetches, Supplier<? extends PatchHandler> patches) {
+            Supplier<? extends FetchHandler> fetches,
+            Supplier<? extends PatchHandler> patches) {
         this.wiring = wiring;
         this.self = wiring.self();
         this.group = wiring.group();
@@ -115,7 +116,7 @@ private boolean knowsOffers;
         this.storage = storage;
         this.releases = releases;
         this.fetches = fetches;
-this.patches = patches;
+        this.patches = patches;
     }
 
     @Override
@@ -144,13 +145,15 @@ this.patches = patches;
     @Override
     public void announced(TransferHeader header) {
         releases.stamps().observe(header.stamp().millis());
-if (!knowsOffers && header.isWorthReusing()) { patches.get().missedOffer(header); }
+        if (!knowsOffers && header.isWorthReusing()) {
+            patches.get().missedOffer(header);
+        }
     }
 
     @Override
     public void offersKnown(boolean known) {
         knowsOffers = known;
-releases.stamps().knowsOffers(known);
+        releases.stamps().knowsOffers(known);
     }
 
     // ---- bulk links
@@ -283,7 +286,7 @@ releases.stamps().knowsOffers(known);
         LOG.warn("transfer {} refused: {}", effect.id(), effect.reason());
         if (!running.containsKey(effect.id())) {
             fetches.get().refused(effect.id(), effect.reason());
-patches.get().ended(effect.id());
+            patches.get().ended(effect.id());
         }
         Sending send = sending.get(effect.id());
         if (send != null && !running.containsKey(effect.id())) {
@@ -306,7 +309,7 @@ patches.get().ended(effect.id());
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
             history.limited(effect.id(), effect.bitsPerSecond());
-patches.get().limited(effect.id(), effect.bitsPerSecond());
+            patches.get().limited(effect.id(), effect.bitsPerSecond());
         }
     }
 
@@ -325,7 +328,7 @@ patches.get().limited(effect.id(), effect.bitsPerSecond());
         resultsChanged(effect.id(), outcome);
         // Before the sender is notified, because it may query the status immediately.
         history.ended(effect.id(), effect.reason());
-patches.get().ended(effect.id());
+        patches.get().ended(effect.id());
         Sending send = sending.get(effect.id());
         if (send != null) {
             outcome.ifPresent(known -> send.transfer().ended(known, effect.reason()));
@@ -412,7 +415,7 @@ patches.get().ended(effect.id());
     private final class RunListener implements TransferListener {
         private final KindHandler handler;
         private final TransferHeader header;
-private final TransferId id;
+        private final TransferId id;
         private final long number;
         private final ContentSink sink;
         private final ReceiveCompletion completion;
@@ -426,7 +429,7 @@ private final TransferId id;
         RunListener(TransferHeader header, long number, KindHandler handler) {
             this.handler = handler;
             this.header = header;
-this.id = header.id();
+            this.id = header.id();
             this.number = number;
             this.sink = handler.openSink(closed);
             this.completion = new ReceiveCompletion(storage, header, this::isAuthentic);
@@ -459,16 +462,18 @@ this.id = header.id();
         }
 
         @Override
-public PatchSupplier patches() { return patches.get().supplier(header); }
+        public PatchSupplier patches() {
+            return patches.get().supplier(header);
+        }
 
-private void pass(TransferCoordinator.Call call) {
+        private void pass(TransferCoordinator.Call call) {
             group.later(() -> wiring.tell(call));
         }
 
         @Override
         public void measured(AccessRate rate) {
             pass((coordinator, now) -> coordinator.measured(now, id, rate));
-group.later(() -> patches.get().measured(rate));
+            group.later(() -> patches.get().measured(rate));
         }
 
         @Override
@@ -509,9 +514,10 @@ group.later(() -> patches.get().measured(rate));
         private void tellState(MemberState state) {
             group.later(() -> {
                 history.stateChanged(id, state, completion.isUnchanged());
-                wiring.tell((coordinator, now) -> coordinator.localState(now, id, withSavings(completion.reported(state))));
+                wiring.tell(
+                        (coordinator, now) -> coordinator.localState(now, id, withSavings(completion.reported(state))));
                 handler.stateChanged(state);
-patches.get().stateChanged(header, state);
+                patches.get().stateChanged(header, state);
             });
         }
 

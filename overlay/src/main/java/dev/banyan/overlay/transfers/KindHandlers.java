@@ -21,20 +21,21 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
     private final ReceiveStorage storage;
     private final Releases releases;
     private final FetchHandler fetches;
-private final PatchHandler patches;
+    private final PatchHandler patches;
 
     private KindHandlers(
             TransferHeader header,
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            FetchHandler fetches, PatchHandler patches) {
+            FetchHandler fetches,
+            PatchHandler patches) {
         this.header = header;
         this.wiring = wiring;
         this.storage = storage;
         this.releases = releases;
         this.fetches = fetches;
-this.patches = patches;
+        this.patches = patches;
     }
 
     static KindHandler select(
@@ -42,7 +43,8 @@ this.patches = patches;
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            FetchHandler fetches, PatchHandler patches) {
+            FetchHandler fetches,
+            PatchHandler patches) {
         return header.isRelayedOnlyBy(wiring.self())
                 ? new RelayHandler(wiring.settings().spool())
                 : header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches, patches));
@@ -225,17 +227,29 @@ this.patches = patches;
     }
 
     /** A patch is distributed like a download, but bypasses the cache. */
-private final class PatchCarrier implements KindHandler {
-@Override public TransferRunner createRunner(Start start) { return patches.receive(start.parts(), start.core()); }
+    private final class PatchCarrier implements KindHandler {
+        @Override
+        public TransferRunner createRunner(Start start) {
+            return patches.receive(start.parts(), start.core());
+        }
 
-@Override public void record(boolean isSource) { wiring.history().started(header, isSource, Optional.empty()); }
+        @Override
+        public void record(boolean isSource) {
+            wiring.history().started(header, isSource, Optional.empty());
+        }
 
-@Override public ContentSink openSink(CompletableFuture<Void> closed) { return patches.openSink(header); }
+        @Override
+        public ContentSink openSink(CompletableFuture<Void> closed) {
+            return patches.openSink(header);
+        }
 
-@Override public boolean ended(CoordinatorEffect.End end) { return false; }
-}
+        @Override
+        public boolean ended(CoordinatorEffect.End end) {
+            return false;
+        }
+    }
 
-/** Delegates to the cache. */
+    /** Delegates to the cache. */
     private final class FetchedHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.transfers;
 
-import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.MemberProgress;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Transfer;

@@ -1,16 +1,17 @@
 package dev.banyan.overlay.transfers;
 
-import java.util.List;
-import java.nio.file.Path;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.bulk.PatchSupplier;
-import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.ContentSink;
+import dev.banyan.overlay.bulk.PatchSupplier;
 import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.TransferCore;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import java.nio.file.Path;
+import java.util.List;
+
 /** Adds patches to the transfers of a session. On the group's event loop, except where noted. */
 public interface PatchHandler {
     /** Starts the cache key of a transfer that carries a patch, and names the patch format. */
@@ -39,13 +40,16 @@ public interface PatchHandler {
          */
         default void sharing(TransferHeader header, List<String> bases, long limitBitsPerSecond) {}
 
-/** Withdraws the offer for a transfer that will not be announced. Does not block. */
-default void withdraw(TransferId id) {}
+        /** Withdraws the offer for a transfer that will not be announced. Does not block. */
+        default void withdraw(TransferId id) {}
     }
 
     /** Whether the transfer carries a patch. Any thread. */
     static boolean carriesPatch(TransferHeader header) {
-        return header.kind().cacheKey().filter(key -> key.startsWith(KEY_PREFIX)).isPresent();
+        return header.kind()
+                .cacheKey()
+                .filter(key -> key.startsWith(KEY_PREFIX))
+                .isPresent();
     }
 
     /** A transfer was announced before this node joined the tree, so it has not heard the offer. */
@@ -61,9 +65,9 @@ default void withdraw(TransferId id) {}
     TransferRunner receive(TransferRunner.Wiring parts, TransferCore core);
 
     /** The rate limit of any transfer has changed. */
-void limited(TransferId id, long bitsPerSecond);
+    void limited(TransferId id, long bitsPerSecond);
 
-/** This node has received a transfer at this rate. */
+    /** This node has received a transfer at this rate. */
     void measured(AccessRate rate);
 
     /** The state of this node in any transfer has changed. */

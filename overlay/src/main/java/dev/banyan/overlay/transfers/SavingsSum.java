@@ -1,13 +1,14 @@
 package dev.banyan.overlay.transfers;
 
-import java.util.Map;
-import java.util.TreeMap;
-import java.util.Set;
 import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
-import java.util.Collection;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.util.Collection;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
 /** Sums the savings of recipients. */
 public final class SavingsSum {
     /** Further reasons are counted together. */

@@ -15,7 +15,8 @@ import dev.banyan.tree.config.Section;
  * @param fanOut maximum number of children in the group's tree
  * @param retainedBytesMax disk space for the sent versions from which patches are made
  */
-public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, long stripedBytesMin, int fanOut, long retainedBytesMax) {
+public record SendSettings(
+        SpoolSettings spool, int chunkBytesMax, int stripes, long stripedBytesMin, int fanOut, long retainedBytesMax) {
     /** Target number of chunks of a delta transfer, unless that would make them smaller than the minimum. */
     private static final int DELTA_CHUNKS_MAX = 16_384;
 
@@ -34,7 +35,7 @@ public record SendSettings(SpoolSettings spool, int chunkBytesMax, int stripes, 
                 // Smaller files follow the group's tree, which needs no plan.
                 bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "striped-from", 1024 * 1024),
                 fanOut,
-bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "retain-sent", 4L << 30));
+                bulk.bytesBetween(0, TransferHeader.FILE_BYTES_MAX, "retain-sent", 4L << 30));
     }
 
     /**

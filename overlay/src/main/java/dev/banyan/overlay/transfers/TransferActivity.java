@@ -1,14 +1,14 @@
 package dev.banyan.overlay.transfers;
 
-import java.util.TreeMap;
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.TransferStatus.State;
 import dev.banyan.overlay.bulk.TransferSnapshot;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /** Tracks whether the running transfers of one node make progress, and sums their counters. Guarded by its owner's lock. */
@@ -90,7 +90,9 @@ public final class TransferActivity {
         savedBytes.merge("compression", increase(old.compression(), now.compression()), Long::sum);
         savedBytes.merge("reuse", increase(old.reuse(), now.reuse()), Long::sum);
         savedBytes.merge("patch", increase(old.patch(), now.patch()), Long::sum);
-        if (before.state() == State.RECEIVING && after.state() == State.COMPLETE && !now.notPatched().isEmpty()) {
+        if (before.state() == State.RECEIVING
+                && after.state() == State.COMPLETE
+                && !now.notPatched().isEmpty()) {
             notPatched.merge(SavingsSum.bounded(now.notPatched(), notPatched.keySet()), 1L, Long::sum);
         }
     }
@@ -116,6 +118,8 @@ public final class TransferActivity {
                 duplicateBytes,
                 rejectedChunks,
                 crossSiteSentBytes,
-                crossSiteReceivedBytes, new TreeMap<>(savedBytes), new TreeMap<>(notPatched));
+                crossSiteReceivedBytes,
+                new TreeMap<>(savedBytes),
+                new TreeMap<>(notPatched));
     }
 }

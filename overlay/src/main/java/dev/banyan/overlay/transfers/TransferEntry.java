@@ -1,13 +1,13 @@
 package dev.banyan.overlay.transfers;
 
 import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferStatus.Outcome;
 import dev.banyan.overlay.TransferStatus.State;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.nio.file.Path;
 import java.time.Duration;

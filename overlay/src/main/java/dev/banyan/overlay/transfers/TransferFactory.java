@@ -95,9 +95,11 @@ public final class TransferFactory {
     }
 
     /** The current {@code banyan.bulk.source-limit}; 0 for no limit. */
-public long sourceLimitBitsPerSecond() { return sourceLimit.rate(); }
+    public long sourceLimitBitsPerSecond() {
+        return sourceLimit.rate();
+    }
 
-Pacer crossSiteLimit() {
+    Pacer crossSiteLimit() {
         return crossSiteLimit;
     }
 

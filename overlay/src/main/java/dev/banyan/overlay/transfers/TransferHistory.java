@@ -1,14 +1,14 @@
 package dev.banyan.overlay.transfers;
 
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
-import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.ReceivedFile;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupSettings;

@@ -67,7 +67,8 @@ class BulkCodecTest {
 
     @Test
     void chunksAndPagesMustHaveTheLengthTheHeaderSays() {
-        assertThat(decode(BulkCodec.CHUNK, number(0).writeZero(16_384))).isEqualTo(new DecodedFrame.Chunk(0, 16_384, false));
+        assertThat(decode(BulkCodec.CHUNK, number(0).writeZero(16_384)))
+                .isEqualTo(new DecodedFrame.Chunk(0, 16_384, false));
         assertThat(decode(BulkCodec.CHUNK, number(CHUNKS - 1).writeZero(5)))
                 .isEqualTo(new DecodedFrame.Chunk(CHUNKS - 1, 5, false));
         assertThat(decode(BulkCodec.PAGE, page(4, 45 * 32 + 44 * 8))).isEqualTo(new DecodedFrame.Page(4, 45 * 32));
@@ -179,7 +180,8 @@ class BulkCodecTest {
     @Test
     void aCompressedChunkMustDeclareItsLengthAndBeSmaller() {
         int type = BulkCodec.COMPRESSED_CHUNK;
-        assertThat(decode(type, number(0).writeInt(16_384).writeZero(9))).isEqualTo(new DecodedFrame.Chunk(0, 16_384, true));
+        assertThat(decode(type, number(0).writeInt(16_384).writeZero(9)))
+                .isEqualTo(new DecodedFrame.Chunk(0, 16_384, true));
         assertMalformed(type, number(0).writeInt(Integer.MAX_VALUE).writeZero(9), "instead of 16384");
         assertMalformed(type, number(0).writeInt(-1).writeZero(9), "instead of 16384");
         assertMalformed(type, number(0).writeInt(16_384).writeZero(16_380), "is compressed to 16380");
@@ -189,7 +191,8 @@ class BulkCodecTest {
     @Test
     void theHaveMapOfAnEarlierReleaseRulesOutCompression() {
         assertThat(decode(BulkCodec.HAVE_MAP, number(0).writeInt(0)))
-                .isEqualTo(new DecodedFrame.Control(new BulkFrame.HaveMap(Bitmap.none(0), Bitmap.none(0)), CompressionSupport.NO));
+                .isEqualTo(new DecodedFrame.Control(
+                        new BulkFrame.HaveMap(Bitmap.none(0), Bitmap.none(0)), CompressionSupport.NO));
     }
 
     private DecodedFrame decode(int type, ByteBuf payload) {

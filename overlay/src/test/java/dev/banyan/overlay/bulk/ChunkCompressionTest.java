@@ -1,20 +1,24 @@
 package dev.banyan.overlay.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.AfterEach;
-import java.nio.charset.StandardCharsets;
+
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 class ChunkCompressionTest {
     private static final int BYTES = 20_000;
 
     private final UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
-    private final ByteBuf plain = Unpooled.buffer().writeInt(7).writeBytes("some text ".repeat(BYTES / 10).getBytes(StandardCharsets.UTF_8));
-    private final ByteBuf compressed = ChunkCompression.compress(plain, allocator).orElseThrow();
+    private final ByteBuf plain = Unpooled.buffer()
+            .writeInt(7)
+            .writeBytes("some text ".repeat(BYTES / 10).getBytes(StandardCharsets.UTF_8));
+    private final ByteBuf compressed =
+            ChunkCompression.compress(plain, allocator).orElseThrow();
 
     @AfterEach
     void everyBufferIsReleased() {
@@ -25,7 +29,9 @@ class ChunkCompressionTest {
     private Optional<ByteBuf> decompress(ByteBuf frame) {
         ByteBuf into = ChunkCompression.allocatePlain(frame, allocator);
         try {
-            return ChunkCompression.decompress(frame, into) ? Optional.of(Unpooled.copiedBuffer(into)) : Optional.empty();
+            return ChunkCompression.decompress(frame, into)
+                    ? Optional.of(Unpooled.copiedBuffer(into))
+                    : Optional.empty();
         } finally {
             into.release();
         }
@@ -40,7 +46,8 @@ class ChunkCompressionTest {
     @Test
     void contentOfAnotherLengthThanDeclaredIsRejected() {
         for (int declared : new int[] {1, BYTES - 1, BYTES + 1}) {
-            assertThat(decompress(compressed.setInt(BulkCodec.INDEX_BYTES, declared))).isEmpty();
+            assertThat(decompress(compressed.setInt(BulkCodec.INDEX_BYTES, declared)))
+                    .isEmpty();
         }
     }
 

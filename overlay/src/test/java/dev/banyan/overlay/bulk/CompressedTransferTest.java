@@ -1,19 +1,20 @@
 package dev.banyan.overlay.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.banyan.overlay.link.LinkEnd;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import org.junit.jupiter.api.Test;
-import dev.banyan.overlay.bulk.disk.FileOpener;
-import java.util.Random;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import dev.banyan.overlay.link.emulation.EmulatedNetwork;
-import java.io.IOException;
 import static org.awaitility.Awaitility.await;
+
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.link.LinkEnd;
+import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -43,8 +44,12 @@ class CompressedTransferTest extends TransferNodes {
         awaitVerified(node);
         assertThat(Files.mismatch(node.file(), root.resolve("file"))).isEqualTo(-1);
         TransferSnapshot end = node.snapshotAtEnd();
-        long bytes = end.receivedPerPeer().values().stream().mapToLong(TransferSnapshot.Received::bytes).sum();
-        assertThat(bytes + end.saved().compression()).isEqualTo(FILE_BYTES).isEqualTo(end.stats().receivedBytes());
+        long bytes = end.receivedPerPeer().values().stream()
+                .mapToLong(TransferSnapshot.Received::bytes)
+                .sum();
+        assertThat(bytes + end.saved().compression())
+                .isEqualTo(FILE_BYTES)
+                .isEqualTo(end.stats().receivedBytes());
         return bytes;
     }
 

@@ -1,7 +1,9 @@
 package dev.banyan.overlay.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import org.junit.jupiter.api.Test;
+
 class CompressionPolicyTest {
     private static final long NO_LIMIT = Long.MAX_VALUE;
 

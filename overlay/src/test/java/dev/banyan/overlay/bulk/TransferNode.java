@@ -226,7 +226,8 @@ final class TransferNode implements TransferListener {
     TransferSnapshot snapshot() {
         TransferSnapshot latest = snapshot;
         return latest == null
-                ? new TransferMeter(new TransferSavings()).snapshot(0, new MemberState.Waiting(), 0, false, NO_STATS, 0, 0)
+                ? new TransferMeter(new TransferSavings())
+                        .snapshot(0, new MemberState.Waiting(), 0, false, NO_STATS, 0, 0)
                 : latest;
     }
 

@@ -1,8 +1,10 @@
 package dev.banyan.overlay.bulk;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import org.junit.jupiter.api.Test;
+
 class TransferSavingsTest {
     private final TransferSavings savings = new TransferSavings();
 

@@ -1,21 +1,23 @@
 package dev.banyan.overlay.deploy;
 
-import java.util.function.Function;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.Map;
-import java.util.stream.IntStream;
-import dev.banyan.overlay.records.core.RecordId;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.records.core.RecordId;
 import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import java.util.TreeMap;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.deploy.core.ImageCatalog;
-import dev.banyan.overlay.deploy.core.Content;
-import java.util.function.IntFunction;
+
 class ImagePagesTest {
     private static final Content CONTENT = new Content("b".repeat(64), "c".repeat(64), 99, false, "", List.of());
 
@@ -28,14 +30,27 @@ class ImagePagesTest {
 
     private PushedImage image(String author, String repository, String tag, String selector, boolean pinned) {
         pushes++;
-        return new PushedImage(new PushedImage.Push(pushes, author, pushes, selector), repository, tag,
-                Sha256.PREFIX + Sha256.hex("image " + pushes), CONTENT, pinned, 2);
+        return new PushedImage(
+                new PushedImage.Push(pushes, author, pushes, selector),
+                repository,
+                tag,
+                Sha256.PREFIX + Sha256.hex("image " + pushes),
+                CONTENT,
+                pinned,
+                2);
     }
 
     private void write(String author, List<PushedImage> added, List<PushedImage> removed) {
         new ImagePages(records)
-                .change(author, added, removed, Stream.iterate(records.size(), next -> next + 1).map(String::valueOf).iterator())
-                .forEach((key, page) -> records.put(new RecordId(author, key), ImagePage.decode(author, page.encode())));
+                .change(
+                        author,
+                        added,
+                        removed,
+                        Stream.iterate(records.size(), next -> next + 1)
+                                .map(String::valueOf)
+                                .iterator())
+                .forEach(
+                        (key, page) -> records.put(new RecordId(author, key), ImagePage.decode(author, page.encode())));
     }
 
     private PushedImage push(String author, String tag, String selector, boolean pinned) {
@@ -51,7 +66,14 @@ class ImagePagesTest {
                 qqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqqAAAAILu7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7u7AAAAIMzMzMzMzMzM
                 zMzMzMzMzMzMzMzMzMzMzMzMzMzMzMzMAAAAAAAAAGMBAAAAAAAAAAoAAAABAAAAAAAAAAU=
                 """);
-        PushedImage image = new PushedImage(new PushedImage.Push(7, "ci", 1000, "role=web"), "shop", "1.2", "sha256:" + "a".repeat(64), CONTENT, true, 10);
+        PushedImage image = new PushedImage(
+                new PushedImage.Push(7, "ci", 1000, "role=web"),
+                "shop",
+                "1.2",
+                "sha256:" + "a".repeat(64),
+                CONTENT,
+                true,
+                10);
         assertThat(ImagePage.decode("ci", stored)).isEqualTo(new ImagePage(List.of(image), List.of(5L)));
         assertThat(image.id()).isEqualTo(0x7e250621bbd002a4L);
         assertThat(ImageVersions.name("main", "team/shop")).isEqualTo("banyan-image-team_shop-19a8508874d296db");
@@ -63,13 +85,16 @@ class ImagePagesTest {
             push("ci-" + build % 3, "v" + build, "", false);
         }
         assertThat(catalog().all()).extracting(PushedImage::tag).containsExactly("v599", "v598");
-        assertThat(records).hasSize(3).allSatisfy((id, page) -> assertThat(page.removed()).hasSizeLessThan(3));
+        assertThat(records)
+                .hasSize(3)
+                .allSatisfy((id, page) -> assertThat(page.removed()).hasSizeLessThan(3));
     }
 
     @Test
     void holds1500TagsAndRefusesWhatDoesNotFit() {
         IntFunction<List<PushedImage>> tags = count -> IntStream.range(0, count)
-                .mapToObj(index -> image("ci", "team/service-" + index % 200, "0123456789abcdef-" + index, "role=web", false))
+                .mapToObj(index ->
+                        image("ci", "team/service-" + index % 200, "0123456789abcdef-" + index, "role=web", false))
                 .toList();
         write("ci", tags.apply(1500), List.of());
         assertThatThrownBy(() -> write("ci", tags.apply(500), List.of())).hasMessageContaining("no room");
@@ -82,7 +107,10 @@ class ImagePagesTest {
         push("ci", "stable", "stage=test", true);
         PushedImage stable = push("ci", "stable", "stage=test", true);
         List.of("1", "2", "3").forEach(tag -> push("ci", tag, "stage=test", false));
-        assertThat(catalog().all()).contains(stable).extracting(PushedImage::tag).containsExactly("3", "2", "stable", "live");
+        assertThat(catalog().all())
+                .contains(stable)
+                .extracting(PushedImage::tag)
+                .containsExactly("3", "2", "stable", "live");
     }
 
     @Test
@@ -110,9 +138,12 @@ class ImagePagesTest {
     @Test
     void theSameIndexWithOtherPlatformsKeepsTheEarlierOnes() {
         PushedImage first = push("ci", "latest", "", false);
-        Function<Content, List<PushedImage>> again = content -> List.of(new PushedImage(new PushedImage.Push(9, "ci", 9, ""), "shop", "latest", first.digest(), content, false, 2));
+        Function<Content, List<PushedImage>> again = content -> List.of(new PushedImage(
+                new PushedImage.Push(9, "ci", 9, ""), "shop", "latest", first.digest(), content, false, 2));
 
         assertThat(catalog().repeatedBy(again.apply(CONTENT))).containsExactly(first);
-        assertThat(catalog().repeatedBy(again.apply(new Content("d".repeat(64), "e".repeat(64), 99, false, "", List.of())))).isEmpty();
+        assertThat(catalog()
+                        .repeatedBy(again.apply(new Content("d".repeat(64), "e".repeat(64), 99, false, "", List.of()))))
+                .isEmpty();
     }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.transfers.PatchHandler;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -22,6 +21,7 @@ import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.transfers.FakeGroup;
+import dev.banyan.overlay.transfers.PatchHandler;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;

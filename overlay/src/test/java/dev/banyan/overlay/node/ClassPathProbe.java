@@ -54,8 +54,10 @@ final class ClassPathProbe {
             Transfer streamed =
                     get(group.send("stream", Source.single(ByteString.fromString("x")), SendOptions.defaults()));
             System.out.println("stream: " + get(streamed.completion()).verified());
-            Transfer text = get(group.send("text", Source.single(ByteString.fromString("x".repeat(600_000))), SendOptions.defaults()));
-            System.out.println("text: " + get(text.completion()).verified() + ", compressed: " + (text.savings().compressionBytes() > 0));
+            Transfer text = get(group.send(
+                    "text", Source.single(ByteString.fromString("x".repeat(600_000))), SendOptions.defaults()));
+            System.out.println("text: " + get(text.completion()).verified() + ", compressed: "
+                    + (text.savings().compressionBytes() > 0));
             get(group.survey());
             get(node.metrics());
             get(node.cluster());

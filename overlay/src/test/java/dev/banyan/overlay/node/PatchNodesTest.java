@@ -1,36 +1,38 @@
 package dev.banyan.overlay.node;
 
-import java.util.concurrent.CountDownLatch;
-import java.net.URI;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.FetchOptions;
-import java.io.IOException;
-import java.util.List;
-import java.nio.charset.StandardCharsets;
-import dev.banyan.overlay.TransferStatus;
-import java.nio.file.Files;
-import dev.banyan.overlay.Group;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import dev.banyan.overlay.Savings;
-import org.junit.jupiter.api.AfterAll;
-import dev.banyan.overlay.Transfer;
-import dev.banyan.overlay.patch.Builds;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.SendOptions;
-import dev.banyan.overlay.FileAssertions;
-import dev.banyan.overlay.fetch.origin.WebServer;
-import java.util.Arrays;
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.FileAssertions;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.patch.Builds;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import static org.awaitility.Awaitility.await;
-import static dev.banyan.overlay.Patience.SOON;
-import java.io.InputStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Patches between real nodes, judged by the copies and by the savings that users see. */
 @Tag("long")
 class PatchNodesTest {
@@ -44,8 +46,16 @@ class PatchNodesTest {
 
     @BeforeAll
     static void start() throws IOException {
-        nodes = new Nodes(directory).startAll(List.of("a", "b", "c", "d"), settings -> settings.with("banyan.bulk.patch", "always")
-                .with("banyan.state-directory", directory.resolve("state-" + settings.config().getString("banyan.name")).toString()));
+        nodes = new Nodes(directory)
+                .startAll(
+                        List.of("a", "b", "c", "d"),
+                        settings -> settings.with("banyan.bulk.patch", "always")
+                                .with(
+                                        "banyan.state-directory",
+                                        directory
+                                                .resolve("state-"
+                                                        + settings.config().getString("banyan.name"))
+                                                .toString()));
         party = nodes.party("g").receiveEverywhere();
     }
 
@@ -63,11 +73,15 @@ class PatchNodesTest {
     }
 
     private static void assertPatched(Savings savings, int members, int bytes) {
-        assertThat(savings.patchBytes()).as(savings.toString()).isBetween(members * (bytes * 95L / 100), members * (bytes + 10L));
+        assertThat(savings.patchBytes())
+                .as(savings.toString())
+                .isBetween(members * (bytes * 95L / 100), members * (bytes + 10L));
     }
 
     private static long patchesFor(String name) {
-        return party.at("a").transfers().stream().filter(status -> status.fileName().equals("patch for " + name)).count();
+        return party.at("a").transfers().stream()
+                .filter(status -> status.fileName().equals("patch for " + name))
+                .count();
     }
 
     @Test
@@ -91,14 +105,16 @@ class PatchNodesTest {
         Savings savings = send("a", "edited.jar", Builds.jar(2, BYTES), "b", "c", "d");
 
         assertPatched(savings, 2, BYTES);
-        assertThat(savings.notPatched()).isEqualTo(Map.of("no previous version", 1, "the previous version was modified", 1));
+        assertThat(savings.notPatched())
+                .isEqualTo(Map.of("no previous version", 1, "the previous version was modified", 1));
     }
 
     @Test
     void unrelatedContentIsSentWhole() throws Exception {
         send("a", "other.bin", Builds.jar(1, BYTES), "b");
 
-        assertThat(send("a", "other.bin", Builds.jar(1, BYTES + 7), "b").notPatched()).containsOnlyKeys("the versions differ too much");
+        assertThat(send("a", "other.bin", Builds.jar(1, BYTES + 7), "b").notPatched())
+                .containsOnlyKeys("the versions differ too much");
     }
 
     @Test
@@ -113,7 +129,8 @@ class PatchNodesTest {
         Path archive = Files.createDirectory(directory.resolve("bundle")).resolve("app.tar.gz");
         Savings savings = Savings.NONE;
         for (int build = 1; build <= 2; build++) {
-            Transfer transfer = party.at("a").send(Files.write(archive, Builds.layer(build, BYTES)).getParent());
+            Transfer transfer = party.at("a")
+                    .send(Files.write(archive, Builds.layer(build, BYTES)).getParent());
             Nodes.assertVerified(transfer, "b", "c", "d");
             savings = transfer.savings();
         }
@@ -128,43 +145,56 @@ class PatchNodesTest {
         Path inbox = Files.createDirectory(directory.resolve("late-inbox"));
         Files.write(inbox.resolve("late.jar"), Builds.jar(1, BYTES));
         Path file = Files.write(directory.resolve("late.jar"), Builds.jar(2, BYTES));
-        Transfer transfer = nodes.party("late", "a", "b").receiveEverywhere().at("a").send(file);
+        Transfer transfer =
+                nodes.party("late", "a", "b").receiveEverywhere().at("a").send(file);
         Nodes.assertVerified(transfer, "b");
 
-        Group late = Nodes.joined("e", nodes.start("e", settings -> settings.with("banyan.bulk.receive-directory", inbox.toString())).join("late"));
+        Group late = Nodes.joined(
+                "e",
+                nodes.start("e", settings -> settings.with("banyan.bulk.receive-directory", inbox.toString()))
+                        .join("late"));
 
         await().untilAsserted(() -> FileAssertions.assertSameContent(inbox.resolve("late.jar"), file));
         await().untilAsserted(() -> assertPatched(late.savings(transfer.id()).orElseThrow(), 1, BYTES));
     }
 
     @Test
-void aClientGetsBytesWhileTheSourceIsStillDownloading() throws Exception {
-byte[] rebuilt = Builds.jar(2, BYTES);
-CountDownLatch resumed = new CountDownLatch(1);
-try (WebServer origin = new WebServer().file("/tool-1.1", Builds.jar(1, BYTES), "\"1\"").file("/tool-1.2", rebuilt, "\"2\"")) {
-for (String member : List.of("a", "b")) {
-try (InputStream in = open(member, origin.uri("/tool-1.1"))) { in.readAllBytes(); }
-await().until(() -> transferOf(member, "tool-1.1").state() == TransferStatus.State.COMPLETE);
-}
-origin.eachPart(() -> { if (origin.sentBytes() > BYTES * 3 / 2) { WebServer.await(resumed); } });
-try (InputStream first = open("a", origin.uri("/tool-1.2"))) {
-assertThat(first.read()).isEqualTo(2);
-try (InputStream second = open("b", origin.uri("/tool-1.2"))) {
-assertThat(second.read()).isEqualTo(2);
-assertThat(patchesFor("tool-1.2")).isZero();
-resumed.countDown();
-assertThat(Sha256.of(second.readAllBytes())).isEqualTo(Sha256.of(Arrays.copyOfRange(rebuilt, 1, rebuilt.length)));
-}
-}
-await().untilAsserted(() -> assertPatched(party.at("b").savings(transferOf("b", "tool-1.2").id()).orElseThrow(), 1, BYTES));
-}
-}
+    void aClientGetsBytesWhileTheSourceIsStillDownloading() throws Exception {
+        byte[] rebuilt = Builds.jar(2, BYTES);
+        CountDownLatch resumed = new CountDownLatch(1);
+        try (WebServer origin =
+                new WebServer().file("/tool-1.1", Builds.jar(1, BYTES), "\"1\"").file("/tool-1.2", rebuilt, "\"2\"")) {
+            for (String member : List.of("a", "b")) {
+                try (InputStream in = open(member, origin.uri("/tool-1.1"))) {
+                    in.readAllBytes();
+                }
+                await().until(() -> transferOf(member, "tool-1.1").state() == TransferStatus.State.COMPLETE);
+            }
+            origin.eachPart(() -> {
+                if (origin.sentBytes() > BYTES * 3 / 2) {
+                    WebServer.await(resumed);
+                }
+            });
+            try (InputStream first = open("a", origin.uri("/tool-1.2"))) {
+                assertThat(first.read()).isEqualTo(2);
+                try (InputStream second = open("b", origin.uri("/tool-1.2"))) {
+                    assertThat(second.read()).isEqualTo(2);
+                    assertThat(patchesFor("tool-1.2")).isZero();
+                    resumed.countDown();
+                    assertThat(Sha256.of(second.readAllBytes()))
+                            .isEqualTo(Sha256.of(Arrays.copyOfRange(rebuilt, 1, rebuilt.length)));
+                }
+            }
+            await().untilAsserted(() -> assertPatched(
+                    party.at("b").savings(transferOf("b", "tool-1.2").id()).orElseThrow(), 1, BYTES));
+        }
+    }
 
-private static InputStream open(String member, URI uri) throws IOException {
-return Await.result(party.at(member).fetch(uri, FetchOptions.defaults()), SOON).stream(0);
-}
+    private static InputStream open(String member, URI uri) throws IOException {
+        return Await.result(party.at(member).fetch(uri, FetchOptions.defaults()), SOON).stream(0);
+    }
 
-private static void pull(String member, WebServer registry, byte[] layer) throws IOException {
+    private static void pull(String member, WebServer registry, byte[] layer) throws IOException {
         String manifest = "{\"layers\": [{\"digest\": \"" + Sha256.of(layer) + "\", \"size\": " + layer.length + "}]}";
         fetch(member, registry, "manifests", manifest.getBytes(StandardCharsets.UTF_8));
         fetch(member, registry, "blobs", layer);
@@ -174,7 +204,10 @@ private static void pull(String member, WebServer registry, byte[] layer) throws
         String digest = Sha256.of(content);
         String path = "/v2/shop/" + kind + "/" + digest;
         registry.file(path, content, "\"1\"");
-        FetchedContent fetched = Await.result(party.at(member).fetch(registry.uri(path), FetchOptions.defaults().withDigest(digest)), SOON);
+        FetchedContent fetched = Await.result(
+                party.at(member)
+                        .fetch(registry.uri(path), FetchOptions.defaults().withDigest(digest)),
+                SOON);
         try (InputStream in = fetched.stream(0)) {
             assertThat(Sha256.of(in.readAllBytes())).isEqualTo(digest);
         }
@@ -182,7 +215,10 @@ private static void pull(String member, WebServer registry, byte[] layer) throws
     }
 
     private static TransferStatus transferOf(String member, String name) {
-        return party.at(member).transfers().stream().filter(status -> status.fileName().equals(name)).findFirst().orElseThrow();
+        return party.at(member).transfers().stream()
+                .filter(status -> status.fileName().equals(name))
+                .findFirst()
+                .orElseThrow();
     }
 
     @Test
@@ -200,7 +236,12 @@ private static void pull(String member, WebServer registry, byte[] layer) throws
             registry.answer(path, exchange -> exchange.sendResponseHeaders(403, -1));
 
             assertPatched(party.at("b").savings(transferOf("b", digest).id()).orElseThrow(), 1, rebuilt.length);
-            assertThatThrownBy(() -> Await.result(party.at("c").fetch(registry.uri(path), FetchOptions.defaults().withDigest(digest)), SOON))
+            assertThatThrownBy(() -> Await.result(
+                            party.at("c")
+                                    .fetch(
+                                            registry.uri(path),
+                                            FetchOptions.defaults().withDigest(digest)),
+                            SOON))
                     .hasMessageContaining("403");
         }
     }

@@ -1,19 +1,20 @@
 package dev.banyan.overlay.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
 import dev.banyan.overlay.Transfer;
-import org.junit.jupiter.api.io.TempDir;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.Tag;
-import dev.banyan.overlay.Savings;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The savings of recipients reach the source. The nodes are a chain below "a". */
 @Tag("long")
@@ -29,7 +30,9 @@ class SavingsNodesTest {
     @BeforeAll
     static void start() {
         nodes = new Nodes(directory)
-                .startAll(List.of("a", "b", "c"), s -> s.with("banyan.tree.fan-out", 1).with("banyan.bulk.patch", "always"));
+                .startAll(
+                        List.of("a", "b", "c"),
+                        s -> s.with("banyan.tree.fan-out", 1).with("banyan.bulk.patch", "always"));
     }
 
     @AfterAll

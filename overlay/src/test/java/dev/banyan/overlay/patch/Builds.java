@@ -1,9 +1,9 @@
 package dev.banyan.overlay.patch;
 
-import java.io.IOException;
-import java.util.Random;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Random;
 import java.util.zip.GZIPOutputStream;
 
 /** Successive builds of an application. No chunk of one occurs in another, as if each of many entries had a new timestamp. */

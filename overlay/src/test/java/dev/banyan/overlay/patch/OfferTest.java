@@ -1,43 +1,60 @@
 package dev.banyan.overlay.patch;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.RecipientSet;
-import dev.banyan.overlay.bulk.transfer.OriginFetch;
-import dev.banyan.tree.protocol.NodeId;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
-import org.junit.jupiter.api.Test;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
-import java.util.List;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class OfferTest {
-private static final TransferId ID = new TransferId("a", 1, 1);
+    private static final TransferId ID = new TransferId("a", 1, 1);
 
-private static Offer offer(String name) {
-return new Offer(ID, name, "key", new PatchPolicy.Source(true, false, 7), List.of(new Offer.Choice("base", "patch 1 x", "")));
-}
+    private static Offer offer(String name) {
+        return new Offer(
+                ID,
+                name,
+                "key",
+                new PatchPolicy.Source(true, false, 7),
+                List.of(new Offer.Choice("base", "patch 1 x", "")));
+    }
 
-private static TransferHeader header(String name, TransferKind kind) {
-return new TransferHeader(ID, new NodeId("a", 1), name, 1, FileMetadata.UNKNOWN, TransferHeader.CHUNK_BYTES_MIN, 1, RecipientSet.ALL, kind);
-}
+    private static TransferHeader header(String name, TransferKind kind) {
+        return new TransferHeader(
+                ID,
+                new NodeId("a", 1, "127.0.0.1:1"),
+                name,
+                1,
+                FileMetadata.UNKNOWN,
+                TransferHeader.CHUNK_BYTES_MIN,
+                1,
+                RecipientSet.ALL,
+                kind);
+    }
 
-@Test
-void survivesTheWireWithItsRefusals() {
-Offer refused = offer("app").refusing("patch 1 x", "no");
+    @Test
+    void survivesTheWireWithItsRefusals() {
+        Offer refused = offer("app").refusing("patch 1 x", "no");
 
-assertThat(Offer.decode(refused.encode())).isEqualTo(refused);
-assertThat(refused.refusal("patch 1 x")).contains("no");
-}
+        assertThat(Offer.decode(refused.encode())).isEqualTo(refused);
+        assertThat(refused.refusal("patch 1 x")).contains("no");
+    }
 
-@Test
-void cannotSelectAnotherFileAsTheBase() {
-TransferHeader download = header("secret", new TransferKind.Fetched(new OriginFetch("key", 1)));
+    @Test
+    void cannotSelectAnotherFileAsTheBase() {
+        TransferHeader download = header("secret", new TransferKind.Fetched(new OriginFetch("key", 1)));
 
-assertThat(offer("").describes(download)).isTrue();
-assertThat(offer("secret").describes(download)).isFalse();
-assertThat(offer("secret").describes(header("app", TransferKind.File.UNORDERED))).isFalse();
-assertThat(offer("app").repeats(offer("secret"))).isFalse();
-assertThatThrownBy(() -> offer("../secret")).isInstanceOf(IllegalArgumentException.class);
-}
+        assertThat(offer("").describes(download)).isTrue();
+        assertThat(offer("secret").describes(download)).isFalse();
+        assertThat(offer("secret").describes(header("app", TransferKind.File.UNORDERED)))
+                .isFalse();
+        assertThat(offer("app").repeats(offer("secret"))).isFalse();
+        assertThatThrownBy(() -> offer("../secret")).isInstanceOf(IllegalArgumentException.class);
+    }
 }

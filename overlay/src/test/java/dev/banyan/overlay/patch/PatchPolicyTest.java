@@ -1,9 +1,11 @@
 package dev.banyan.overlay.patch;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
+
 import dev.banyan.overlay.bulk.PatchMode;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+
 class PatchPolicyTest {
     private static final PatchPolicy.Source REMOTE = new PatchPolicy.Source(false, false, 0);
     private static final PatchPolicy.Source LOCAL = new PatchPolicy.Source(false, true, 0);
@@ -16,7 +18,8 @@ class PatchPolicyTest {
         auto.measured(0, 1_000_000_000);
         auto.measured(1, 1_000);
         assertThat(auto.objection(2, REMOTE, false, 0)).isPresent();
-        assertThat(auto.objection(Duration.ofDays(1).toNanos(), REMOTE, false, 0)).isEmpty();
+        assertThat(auto.objection(Duration.ofDays(1).toNanos(), REMOTE, false, 0))
+                .isEmpty();
     }
 
     @Test
@@ -24,13 +27,16 @@ class PatchPolicyTest {
         assertThat(auto.objection(0, LOCAL, false, 0)).isPresent();
         assertThat(auto.objection(0, LOCAL, true, 0)).isEmpty();
         assertThat(auto.objection(0, LOCAL, false, 20_000_000)).isEmpty();
-        assertThat(auto.objection(0, new PatchPolicy.Source(false, true, 20_000_000), false, 0)).isEmpty();
+        assertThat(auto.objection(0, new PatchPolicy.Source(false, true, 20_000_000), false, 0))
+                .isEmpty();
     }
 
     @Test
     void alwaysAtEitherEndYieldsOnlyToNever() {
         assertThat(auto.objection(0, INSISTING, false, 0)).isEmpty();
-        assertThat(new PatchPolicy(PatchMode.ALWAYS).objection(0, LOCAL, false, 0)).isEmpty();
-        assertThat(new PatchPolicy(PatchMode.NEVER).objection(0, INSISTING, true, 0)).isPresent();
+        assertThat(new PatchPolicy(PatchMode.ALWAYS).objection(0, LOCAL, false, 0))
+                .isEmpty();
+        assertThat(new PatchPolicy(PatchMode.NEVER).objection(0, INSISTING, true, 0))
+                .isPresent();
     }
 }

@@ -1,17 +1,19 @@
 package dev.banyan.overlay.patch;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
-import java.io.IOException;
-import java.util.List;
-import java.time.Instant;
+
 import dev.banyan.overlay.bulk.disk.SourceContent;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class SentVersionsTest {
     @TempDir
     Path directory;
@@ -23,7 +25,8 @@ class SentVersionsTest {
     }
 
     private void send(SentVersions store, String name, String text) throws IOException {
-        SourceContent content = Base.file(Files.writeString(directory.resolve("file"), text)).open();
+        SourceContent content =
+                Base.file(Files.writeString(directory.resolve("file"), text)).open();
         store.retain(name, Base.fingerprint(content), content);
         content.close();
         // The clock of the file system is coarser than these sends.
@@ -70,7 +73,10 @@ class SentVersionsTest {
     @Test
     void readsFormat1AndRemovesAnInterruptedCopy() throws IOException {
         Path sent = Files.createDirectory(directory.resolve("sent"));
-        Path stored = Files.writeString(sent.resolve("1.1f00d7656c91e7f61d83abe20ac8b0086eaae94e65a3bb1ca66fd5b8ceeabbdf.1-0c0beacef8877bbf2416eb00f2b5dc96"), "a");
+        Path stored = Files.writeString(
+                sent.resolve(
+                        "1.1f00d7656c91e7f61d83abe20ac8b0086eaae94e65a3bb1ca66fd5b8ceeabbdf.1-0c0beacef8877bbf2416eb00f2b5dc96"),
+                "a");
         Path interrupted = Files.writeString(sent.resolve(".new"), "b");
 
         store(10).sweep();

@@ -37,7 +37,8 @@ class FileSenderTest {
                 wiring,
                 (send, content, limit) -> submitted.add(send),
                 new TwoMembers(),
-                new ReleaseStamps(new QueryService(1000, null), name -> 0), PatchHandler.Offers.NONE);
+                new ReleaseStamps(new QueryService(1000, null), name -> 0),
+                PatchHandler.Offers.NONE);
 
         Transfer transfer =
                 sender.send(Files.writeString(directory.resolve("file"), "content"), SendOptions.defaults());

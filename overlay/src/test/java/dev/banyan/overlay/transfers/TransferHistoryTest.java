@@ -1,6 +1,5 @@
 package dev.banyan.overlay.transfers;
 
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -16,6 +15,7 @@ import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -69,7 +69,8 @@ class TransferHistoryTest {
                 Duration.ZERO,
                 Map.of(),
                 0,
-                0, SavedBytes.NONE);
+                0,
+                SavedBytes.NONE);
     }
 
     @Test
@@ -87,14 +88,25 @@ class TransferHistoryTest {
 
     @Test
     void tellsForHowLongATransferHasNotAdvancedAndWhatAllBrought() {
-        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ZERO, 0, 0, 0, 0, 0, Map.of("compression", 0L, "reuse", 0L, "patch", 0L), Map.of()));
+        assertThat(history.activity())
+                .isEqualTo(new TransferActivity.Metrics(
+                        Duration.ZERO, 0, 0, 0, 0, 0, Map.of("compression", 0L, "reuse", 0L, "patch", 0L), Map.of()));
         nanos = 10;
         history.started(HEADER, false, Optional.empty());
         nanos = 15;
         history.snapshot(HEADER.id(), verified(300));
         nanos = 22;
         history.snapshot(HEADER.id(), verified(300));
-        assertThat(history.activity()).isEqualTo(new TransferActivity.Metrics(Duration.ofNanos(7), 400, 30, 2, 0, 0, Map.of("compression", 0L, "reuse", 0L, "patch", 0L), Map.of()));
+        assertThat(history.activity())
+                .isEqualTo(new TransferActivity.Metrics(
+                        Duration.ofNanos(7),
+                        400,
+                        30,
+                        2,
+                        0,
+                        0,
+                        Map.of("compression", 0L, "reuse", 0L, "patch", 0L),
+                        Map.of()));
 
         history.stateChanged(HEADER.id(), new MemberState.Verified(), false);
         assertThat(history.activity().idle()).isZero();
@@ -256,7 +268,8 @@ class TransferHistoryTest {
                 Optional.empty(),
                 new TreeMap<>(),
                 new TreeMap<>(),
-                0, List.of());
+                0,
+                List.of());
     }
 
     private static ResultEntry receiving(String name, long bytes) {

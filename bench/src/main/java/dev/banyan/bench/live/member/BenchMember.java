@@ -1,9 +1,9 @@
 package dev.banyan.bench.live.member;
 
-import dev.banyan.overlay.Metric;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Group;
+import dev.banyan.overlay.Metric;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.ReceivedFile;

@@ -1,10 +1,11 @@
 package dev.banyan.server.admin;
 
-import java.util.concurrent.CompletionStage;
+import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import java.util.List;
-import dev.banyan.server.admin.json.ImageLine;
+import java.util.concurrent.CompletionStage;
+
 /** The pushed images of a node's group. Thread-safe. A refused request fails with an {@code OverlayException}. */
 public interface ImageBackend {
     /** An archive that arrives in parts. Its methods block. */

@@ -1,7 +1,5 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.overlay.Savings;
-import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Delivery;
@@ -20,6 +18,7 @@ import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.RoundTrip;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.Subscription;
@@ -38,6 +37,7 @@ import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
@@ -286,7 +286,8 @@ final class NodeAdmin implements AdminBackend {
                 t.growing(),
                 // The table of a directory that is sent is never empty.
                 t.isDirectory() && t.fileBytes() == 0,
-                t.hook().map(HookLine::of).orElse(null), group.savings(t.id()).orElse(Savings.NONE));
+                t.hook().map(HookLine::of).orElse(null),
+                group.savings(t.id()).orElse(Savings.NONE));
     }
 
     @Override

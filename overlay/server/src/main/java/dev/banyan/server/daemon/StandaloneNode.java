@@ -1,6 +1,5 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.server.image.NodeImages;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -21,6 +20,7 @@ import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.admin.routes.MetricsServer;
 import dev.banyan.server.admin.routes.TopicGateway;
 import dev.banyan.server.admin.routes.TopicTokens;
+import dev.banyan.server.image.NodeImages;
 import dev.banyan.server.issuer.IssuerService;
 import dev.banyan.server.issuer.IssuerSettings;
 import dev.banyan.server.mirror.MirrorServer;
@@ -115,7 +115,11 @@ public final class StandaloneNode implements AutoCloseable {
                 standalone.ended = node.ended().whenComplete((done, failure) -> export.close());
                 node.trace(new OpenTelemetryTracer(export.openTelemetry()));
             }
-            standalone.mirror = MirrorServer.start(server.mirror(), standalone.group::downloads, node.origins(), standalone.group.deploymentService()::servedImages);
+            standalone.mirror = MirrorServer.start(
+                    server.mirror(),
+                    standalone.group::downloads,
+                    node.origins(),
+                    standalone.group.deploymentService()::servedImages);
             standalone.startIssuer(() -> issuer, server.issuer());
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());

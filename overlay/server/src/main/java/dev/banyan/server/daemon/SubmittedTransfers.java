@@ -1,8 +1,8 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferProgress;
@@ -169,7 +169,8 @@ final class SubmittedTransfers {
                 null,
                 null,
                 null,
-                null, Savings.NONE));
+                null,
+                Savings.NONE));
     }
 
     private void requireNotEnded(String id) {
@@ -237,7 +238,8 @@ final class SubmittedTransfers {
                                 failures),
                 dryRun,
                 transfer.rollbackVersion().orElse(null),
-                crossSite(dryRun), transfer.savings());
+                crossSite(dryRun),
+                transfer.savings());
     }
 
     /** A dry run estimates for each other site what the member there needs that lacks most. */

@@ -1,30 +1,31 @@
 package dev.banyan.server.image;
 
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.digest.Sha256;
 import java.io.BufferedInputStream;
-import com.fasterxml.jackson.databind.JsonNode;
+import java.io.EOFException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.util.Map;
+import java.io.InputStream;
 import java.io.OutputStream;
-import org.jspecify.annotations.Nullable;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HexFormat;
-import java.util.Optional;
-import java.util.ArrayDeque;
-import java.util.HashMap;
-import java.util.Deque;
-import com.fasterxml.jackson.core.StreamReadConstraints;
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.Map;
+import java.util.Optional;
 import java.util.zip.GZIPInputStream;
-import java.io.EOFException;
-import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The files of an untrusted tar archive. They are stored under generated names and links are resolved in memory, so no name from the archive reaches the
  * file system. Blocking; one thread.
@@ -48,7 +49,9 @@ final class ArchiveFiles {
     private static final int JSON_TOKENS_MAX = 100_000;
 
     private static final ObjectMapper JSON = new ObjectMapper(JsonFactory.builder()
-            .streamReadConstraints(StreamReadConstraints.builder().maxTokenCount(JSON_TOKENS_MAX).build())
+            .streamReadConstraints(StreamReadConstraints.builder()
+                    .maxTokenCount(JSON_TOKENS_MAX)
+                    .build())
             .build());
 
     /** @param digest as {@code sha256:HEX} */
@@ -93,9 +96,12 @@ final class ArchiveFiles {
         InputStream in = new BufferedInputStream(source, BUFFER_BYTES);
         String compression = compression(in);
         if (!compression.isEmpty() && !compression.equals("gzip")) {
-            throw new IOException("it is compressed with " + compression + "; pipe it through '" + compression + " -dc'");
+            throw new IOException(
+                    "it is compressed with " + compression + "; pipe it through '" + compression + " -dc'");
         }
-        return new LimitedInput(compression.isEmpty() ? in : new GZIPInputStream(in, BUFFER_BYTES), bytesMax,
+        return new LimitedInput(
+                compression.isEmpty() ? in : new GZIPInputStream(in, BUFFER_BYTES),
+                bytesMax,
                 "it unpacks to more than the " + bytesMax + " bytes for which the node's state directory has room");
     }
 
@@ -112,12 +118,14 @@ final class ArchiveFiles {
     }
 
     private void readEntries(InputStream in) throws IOException {
-        LimitedInput headers = new LimitedInput(in, HEADER_BYTES_MAX, "a header exceeds " + HEADER_BYTES_MAX + " bytes");
+        LimitedInput headers =
+                new LimitedInput(in, HEADER_BYTES_MAX, "a header exceeds " + HEADER_BYTES_MAX + " bytes");
         TarArchiveInputStream tar = new TarArchiveInputStream(headers, StandardCharsets.UTF_8.name());
         int count = 0;
         for (TarArchiveEntry entry = next(tar); entry != null; entry = next(tar)) {
             if (++count > ENTRIES_MAX) {
-                throw new IOException("it has more than " + ENTRIES_MAX + " files; use 'docker save', not 'docker export'");
+                throw new IOException(
+                        "it has more than " + ENTRIES_MAX + " files; use 'docker save', not 'docker export'");
             }
             headers.allow(Long.MAX_VALUE);
             add(entry, tar);
@@ -138,7 +146,9 @@ final class ArchiveFiles {
     }
 
     private void add(TarArchiveEntry entry, InputStream content) throws IOException {
-        if (!entry.isCheckSumOK() || entry.isSparse() || entry.getExtraPaxHeaders().size() > ATTRIBUTES_MAX) {
+        if (!entry.isCheckSumOK()
+                || entry.isSparse()
+                || entry.getExtraPaxHeaders().size() > ATTRIBUTES_MAX) {
             throw new IOException("it has a damaged header or a sparse file; save the image again");
         }
         String name = normalized(entry.getName());

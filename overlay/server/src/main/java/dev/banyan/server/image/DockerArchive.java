@@ -1,28 +1,29 @@
 package dev.banyan.server.image;
 
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import dev.banyan.overlay.digest.Sha256;
-import java.io.BufferedInputStream;
-import java.util.regex.Pattern;
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.util.LinkedHashSet;
-import java.util.Map;
-import java.io.OutputStream;
-import dev.banyan.server.mirror.ManifestTypes;
-import java.util.Optional;
-import java.util.HashMap;
-import java.util.List;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.io.ByteArrayInputStream;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.mirror.ManifestTypes;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.security.DigestOutputStream;
+import java.security.MessageDigest;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
 /**
  * Reads the images that podman, Jib and Docker before version 25 save. They have no manifest, so each gets one that names its configuration and layers as
  * they are. One thread.
@@ -61,20 +62,26 @@ final class DockerArchive {
         ArchiveFiles.Stored config = file(configName);
         JsonNode expected = config.json().at("/rootfs/diff_ids");
         JsonNode names = entry.path("Layers");
-        if ((DIGITS.matcher(configName).find() && !isNamedAfter(configName, config)) || expected.size() != names.size()) {
+        if ((DIGITS.matcher(configName).find() && !isNamedAfter(configName, config))
+                || expected.size() != names.size()) {
             throw damaged(configName);
         }
         Set<ArchiveFiles.Stored> blobs = new LinkedHashSet<>(List.of(config));
-        ObjectNode manifest = JsonNodeFactory.instance.objectNode().put("schemaVersion", 2).put("mediaType", ManifestTypes.OCI_MANIFEST);
+        ObjectNode manifest = JsonNodeFactory.instance
+                .objectNode()
+                .put("schemaVersion", 2)
+                .put("mediaType", ManifestTypes.OCI_MANIFEST);
         manifest.set("config", VerifiedImage.descriptor("application/vnd.oci.image.config.v1+json", config));
         ArrayNode layers = manifest.putArray("layers");
         for (int index = 0; index < names.size(); index++) {
             String name = names.path(index).asText();
             ArchiveFiles.Stored layer = file(name);
-            layers.add(VerifiedImage.descriptor(verifiedType(name, layer, expected.path(index).asText()), layer));
+            layers.add(VerifiedImage.descriptor(
+                    verifiedType(name, layer, expected.path(index).asText()), layer));
             blobs.add(layer);
         }
-        ArchiveFiles.Stored stored = files.store(new ByteArrayInputStream(manifest.toString().getBytes(StandardCharsets.UTF_8)));
+        ArchiveFiles.Stored stored =
+                files.store(new ByteArrayInputStream(manifest.toString().getBytes(StandardCharsets.UTF_8)));
         blobs.add(stored);
         return new VerifiedImage(stored, blobs, Set.of());
     }
@@ -86,7 +93,8 @@ final class DockerArchive {
         }
         try (InputStream in = new BufferedInputStream(Files.newInputStream(layer.path()))) {
             String compression = ArchiveFiles.compression(in);
-            if ((compression.equals("gzip") && diffId(layer, in).equals(diffId)) || (compression.equals("zstd") && isNamedAfter(name, layer))) {
+            if ((compression.equals("gzip") && diffId(layer, in).equals(diffId))
+                    || (compression.equals("zstd") && isNamedAfter(name, layer))) {
                 return LAYER + "+" + compression;
             }
         }
@@ -111,7 +119,8 @@ final class DockerArchive {
     }
 
     private ArchiveFiles.Stored file(String name) throws IOException {
-        return files.find(name).orElseThrow(() -> new IOException("it lacks the file " + name + "; save the image again"));
+        return files.find(name)
+                .orElseThrow(() -> new IOException("it lacks the file " + name + "; save the image again"));
     }
 
     private static IOException damaged(String name) {

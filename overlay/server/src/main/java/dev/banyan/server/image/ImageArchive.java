@@ -1,19 +1,20 @@
 package dev.banyan.server.image;
 
-import java.util.ArrayList;
-import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.deploy.ImageCommands;
-import java.util.Set;
-import java.io.IOException;
-import java.util.stream.Collectors;
-import java.util.Map;
-import java.util.LinkedHashSet;
-import java.util.LinkedHashMap;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.text.NameList;
-import java.nio.file.Path;
 import dev.banyan.server.mirror.PushedName;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
 /**
  * The tags to push from an archive, each with a verified layout.
  *
@@ -37,11 +38,13 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
             listed = new DockerArchive(files).images();
         }
         if (listed.isEmpty()) {
-            throw new IOException("it lists no image in index.json or manifest.json; use 'docker save', not 'docker export'");
+            throw new IOException(
+                    "it lists no image in index.json or manifest.json; use 'docker save', not 'docker export'");
         }
         Map<String, String> digests = new HashMap<>();
         List<ImageCommands.Source> sources = new ArrayList<>();
-        for (Map.Entry<PushedName, ListedImage> tag : named(chosen(listed, only), tags).entrySet()) {
+        for (Map.Entry<PushedName, ListedImage> tag :
+                named(chosen(listed, only), tags).entrySet()) {
             String digest = digests.get(tag.getValue().id());
             if (digest == null) {
                 VerifiedImage image = tag.getValue().reader().read();
@@ -53,7 +56,8 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
                             + NameList.abbreviated(List.copyOf(image.absentPlatforms()), NAMES_MAX));
                 }
             }
-            sources.add(new ImageCommands.Source(tag.getKey().repository(), tag.getKey().reference(), digest, layout(directory, digest)));
+            sources.add(new ImageCommands.Source(
+                    tag.getKey().repository(), tag.getKey().reference(), digest, layout(directory, digest)));
         }
         return new ImageArchive(sources, List.copyOf(notes));
     }
@@ -64,7 +68,9 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
 
     private static List<ListedImage> chosen(List<ListedImage> listed, String only) throws IOException {
         List<ListedImage> chosen = listed.stream()
-                .filter(image -> only.isEmpty() || image.label().equals(only) || image.id().equals(only)
+                .filter(image -> only.isEmpty()
+                        || image.label().equals(only)
+                        || image.id().equals(only)
                         || image.names().stream().anyMatch(name -> isSame(name, only)))
                 .toList();
         if (chosen.isEmpty()) {
@@ -84,13 +90,15 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
     private static Map<PushedName, ListedImage> named(List<ListedImage> images, List<String> tags) throws IOException {
         boolean isSingle = images.stream().map(ListedImage::id).distinct().count() == 1;
         if (!tags.isEmpty() && !isSingle) {
-            throw new IOException("--tag names one image, but it has " + described(images) + "; choose one with --image");
+            throw new IOException(
+                    "--tag names one image, but it has " + described(images) + "; choose one with --image");
         }
         Map<PushedName, ListedImage> named = new LinkedHashMap<>();
         for (ListedImage image : images) {
             for (String name : tags.isEmpty() ? image.names() : tags) {
                 if (!named.computeIfAbsent(tag(name), absent -> image).id().equals(image.id())) {
-                    throw new IOException("it has several images named " + name + "; choose one with --image, such as " + image.id());
+                    throw new IOException(
+                            "it has several images named " + name + "; choose one with --image, such as " + image.id());
                 }
             }
         }
@@ -98,9 +106,11 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
             throw new IOException("it has more than " + TAGS_MAX + " tags; push them in parts");
         }
         Set<String> ids = named.values().stream().map(ListedImage::id).collect(Collectors.toSet());
-        List<ListedImage> unnamed = images.stream().filter(image -> !ids.contains(image.id())).toList();
+        List<ListedImage> unnamed =
+                images.stream().filter(image -> !ids.contains(image.id())).toList();
         if (!unnamed.isEmpty()) {
-            throw new IOException("it names no repository for " + described(unnamed) + "; add --tag NAME:TAG" + (isSingle ? "" : " and --image"));
+            throw new IOException("it names no repository for " + described(unnamed) + "; add --tag NAME:TAG"
+                    + (isSingle ? "" : " and --image"));
         }
         return named;
     }
@@ -114,8 +124,12 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
     }
 
     private static String described(List<ListedImage> images) {
-        return NameList.abbreviated(images.stream()
-                .map(image -> image.names().stream().findFirst().orElse(image.label().isEmpty() ? image.id() : image.label()))
-                .toList(), NAMES_MAX);
+        return NameList.abbreviated(
+                images.stream()
+                        .map(image -> image.names().stream()
+                                .findFirst()
+                                .orElse(image.label().isEmpty() ? image.id() : image.label()))
+                        .toList(),
+                NAMES_MAX);
     }
 }

@@ -1,21 +1,22 @@
 package dev.banyan.server.image;
 
-import dev.banyan.overlay.bulk.disk.FreeSpace;
-import org.slf4j.LoggerFactory;
-import java.io.InputStream;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import java.util.function.Function;
-import java.io.IOException;
-import java.nio.file.Files;
-import org.slf4j.Logger;
+import dev.banyan.overlay.bulk.disk.FreeSpace;
 import dev.banyan.overlay.bulk.disk.PrivateFile;
-import dev.banyan.server.admin.json.ImageRequest;
-import dev.banyan.server.admin.json.PushReport;
-import java.nio.file.Path;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** One archive on its way into a temporary directory. It holds nothing until its first use. Blocking; thread-safe. */
 final class ImageUpload implements ImageBackend.Upload {
     private static final Logger LOG = LoggerFactory.getLogger(ImageUpload.class);

@@ -1,7 +1,8 @@
 package dev.banyan.server.image;
 
-import java.io.InputStream;
 import java.io.IOException;
+import java.io.InputStream;
+
 /** A stream that fails once more than an allowed number of bytes have been read. */
 final class LimitedInput extends InputStream {
     private final InputStream in;

@@ -2,6 +2,7 @@ package dev.banyan.server.image;
 
 import java.io.IOException;
 import java.util.List;
+
 /**
  * An entry in the table of contents of an archive. Only those that are pushed are verified.
  *

@@ -1,23 +1,24 @@
 package dev.banyan.server.image;
 
-import dev.banyan.server.admin.OptionalSavings;
-import dev.banyan.overlay.deploy.ImageState;
-import java.util.Map;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ImageCommands;
-import java.util.concurrent.CompletionStage;
-import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.overlay.deploy.ImageState;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.OptionalSavings;
+import dev.banyan.server.admin.json.ImageLine;
+import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.mirror.PushedName;
 import java.nio.file.Path;
 import java.util.HexFormat;
-import dev.banyan.server.mirror.PushedName;
-import dev.banyan.server.admin.json.ImageLine;
-import java.util.UUID;
-import dev.banyan.server.admin.ImageBackend;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
 /** Executes the admin API's requests about pushed images. Thread-safe. */
 public final class NodeImages implements ImageBackend {
     private final ImageCommands commands;
@@ -32,9 +33,11 @@ public final class NodeImages implements ImageBackend {
 
     @Override
     public Upload upload(ImageRequest request) {
-        ImageCommands.Options options = new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
+        ImageCommands.Options options =
+                new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
         return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, archive -> {
-            ImageCommands.Result result = commands.push(archive.sources(), options).join();
+            ImageCommands.Result result =
+                    commands.push(archive.sources(), options).join();
             return new PushReport(lines(result.added()), lines(result.expired()), archive.notes(), List.of(), null);
         });
     }
@@ -46,23 +49,35 @@ public final class NodeImages implements ImageBackend {
 
     @Override
     public CompletionStage<PushReport> status(String push) {
-        List<PushedImage> images = push.matches("[0-9a-f]{16}") ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(push)) : List.of();
+        List<PushedImage> images = push.matches("[0-9a-f]{16}")
+                ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(push))
+                : List.of();
         if (images.isEmpty()) {
-            throw new OverlayException("the push is unknown, or another command has repeated or removed it; see 'banyan image list'");
+            throw new OverlayException(
+                    "the push is unknown, or another command has repeated or removed it; see 'banyan image list'");
         }
         return commands.states(images).thenCompose(states -> report(images, states));
     }
 
     private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
         List<PushReport.Member> members = states.entrySet().stream()
-                .map(one -> new PushReport.Member(one.getKey(), one.getValue().kind().name(), one.getValue().detail()))
+                .map(one -> new PushReport.Member(
+                        one.getKey(),
+                        one.getValue().kind().name(),
+                        one.getValue().detail()))
                 .toList();
         PushReport plain = new PushReport(lines(images), List.of(), List.of(), members, null);
         if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {
             return CompletableFuture.completedStage(plain);
         }
-        List<String> ready = states.entrySet().stream().filter(one -> one.getValue().kind() == ImageState.Kind.READY).map(Map.Entry::getKey).toList();
-        return OptionalSavings.orElse(commands.savings(images, ready).thenApply(savings -> new PushReport(plain.images(), List.of(), List.of(), members, savings)), plain);
+        List<String> ready = states.entrySet().stream()
+                .filter(one -> one.getValue().kind() == ImageState.Kind.READY)
+                .map(Map.Entry::getKey)
+                .toList();
+        return OptionalSavings.orElse(
+                commands.savings(images, ready)
+                        .thenApply(savings -> new PushReport(plain.images(), List.of(), List.of(), members, savings)),
+                plain);
     }
 
     @Override
@@ -70,7 +85,8 @@ public final class NodeImages implements ImageBackend {
         try {
             PushedName name = PushedName.parse(image);
             ImageCatalog before = commands.catalog();
-            return commands.remove(name.repository(), allTags ? "" : name.reference()).thenApply(removed -> lines(removed, before));
+            return commands.remove(name.repository(), allTags ? "" : name.reference())
+                    .thenApply(removed -> lines(removed, before));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
         }
@@ -82,8 +98,17 @@ public final class NodeImages implements ImageBackend {
 
     private static List<ImageLine> lines(List<PushedImage> images, ImageCatalog catalog) {
         return images.stream()
-                .map(image -> new ImageLine(image.repository(), image.tag(), image.digest(), image.content().streamBytes(), image.selector(),
-                        image.pinned(), catalog.isReplaced(image), HexFormat.of().toHexDigits(image.push().id()), image.push().author(), image.push().millis()))
+                .map(image -> new ImageLine(
+                        image.repository(),
+                        image.tag(),
+                        image.digest(),
+                        image.content().streamBytes(),
+                        image.selector(),
+                        image.pinned(),
+                        catalog.isReplaced(image),
+                        HexFormat.of().toHexDigits(image.push().id()),
+                        image.push().author(),
+                        image.push().millis()))
                 .toList();
     }
 }

@@ -1,16 +1,17 @@
 package dev.banyan.server.image;
 
-import java.util.ArrayList;
-import java.util.regex.Pattern;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.util.TreeSet;
-import java.util.stream.Stream;
-import java.util.stream.Collectors;
-import java.util.LinkedHashSet;
 import dev.banyan.server.mirror.ManifestTypes;
-import java.util.function.Consumer;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
 /** Reads the images of an OCI layout, which Docker 25 and later also save. Manifests and blobs stay as they are. One thread. */
 final class OciLayout {
     private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
@@ -46,22 +47,30 @@ final class OciLayout {
         for (JsonNode entry : index.json().path("manifests")) {
             JsonNode annotations = entry.path("annotations");
             String label = annotations.path("org.opencontainers.image.ref.name").asText();
-            String name = annotations.path("io.containerd.image.name").asText(label.contains("/") || label.contains(":") ? label : "");
+            String name = annotations
+                    .path("io.containerd.image.name")
+                    .asText(label.contains("/") || label.contains(":") ? label : "");
             if (name.isEmpty() && annotations.has("io.containerd.manifest.subject")) {
                 notes.accept("signatures and other artifacts that refer to an image are not pushed");
             } else {
                 arePlatforms &= entry.has("platform") && name.isEmpty() && label.isEmpty();
-                images.add(new ListedImage(entry.path("digest").asText(),
-                        name.isEmpty() || name.contains("@") ? List.of() : List.of(name), label, () -> read(blob(entry), 1)));
+                images.add(new ListedImage(
+                        entry.path("digest").asText(),
+                        name.isEmpty() || name.contains("@") ? List.of() : List.of(name),
+                        label,
+                        () -> read(blob(entry), 1)));
             }
         }
         // Some tools list the platforms of one image at the top.
-        return arePlatforms && images.size() > 1 ? List.of(new ListedImage(index.digest(), List.of(), "", () -> read(index, 1))) : images;
+        return arePlatforms && images.size() > 1
+                ? List.of(new ListedImage(index.digest(), List.of(), "", () -> read(index, 1)))
+                : images;
     }
 
     private VerifiedImage read(ArchiveFiles.Stored manifest, int depth) throws IOException {
         if (depth > DEPTH_MAX || ++manifestCount > MANIFESTS_MAX) {
-            throw new IOException("it has more than " + MANIFESTS_MAX + " manifests or " + DEPTH_MAX + " levels of them");
+            throw new IOException(
+                    "it has more than " + MANIFESTS_MAX + " manifests or " + DEPTH_MAX + " levels of them");
         }
         JsonNode json = manifest.json();
         if (ManifestTypes.of(json).isEmpty()) {
@@ -96,7 +105,8 @@ final class OciLayout {
             }
         }
         if (!isRunnable) {
-            throw new AbsentException("the content of every platform of " + image.manifest().digest());
+            throw new AbsentException(
+                    "the content of every platform of " + image.manifest().digest());
         }
     }
 
@@ -124,8 +134,10 @@ final class OciLayout {
         if (!DIGEST.matcher(digest).matches()) {
             throw new IOException("a manifest has a digest that is not SHA-256");
         }
-        ArchiveFiles.Stored blob = files.find("blobs/" + digest.replace(':', '/')).orElseThrow(() -> new AbsentException("the blob " + digest));
-        if (!blob.digest().equals(digest) || blob.bytes() != descriptor.path("size").asLong(-1)) {
+        ArchiveFiles.Stored blob = files.find("blobs/" + digest.replace(':', '/'))
+                .orElseThrow(() -> new AbsentException("the blob " + digest));
+        if (!blob.digest().equals(digest)
+                || blob.bytes() != descriptor.path("size").asLong(-1)) {
             throw new IOException("the blob " + digest + " does not match its digest or size; save the image again");
         }
         return blob;

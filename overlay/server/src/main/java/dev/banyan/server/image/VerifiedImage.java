@@ -1,17 +1,18 @@
 package dev.banyan.server.image;
 
-import java.util.Set;
-import dev.banyan.server.mirror.ManifestTypes;
-import dev.banyan.overlay.digest.Sha256;
-import java.nio.file.Path;
-import java.time.Instant;
-import java.io.IOException;
-import java.util.stream.Stream;
-import java.nio.file.Files;
-import java.nio.file.attribute.PosixFilePermissions;
-import java.nio.file.attribute.FileTime;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.mirror.ManifestTypes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.Set;
+import java.util.stream.Stream;
+
 /**
  * An image whose blobs match their digests.
  *
@@ -33,13 +34,15 @@ record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blob
             }
         }
         ObjectNode index = JsonNodeFactory.instance.objectNode().put("schemaVersion", 2);
-        index.putArray("manifests").add(descriptor(ManifestTypes.of(manifest.json()).orElseThrow(), manifest));
+        index.putArray("manifests")
+                .add(descriptor(ManifestTypes.of(manifest.json()).orElseThrow(), manifest));
         Files.writeString(directory.resolve("index.json"), index.toString());
         Files.writeString(directory.resolve("oci-layout"), "{\"imageLayoutVersion\":\"1.0.0\"}");
         try (Stream<Path> paths = Files.walk(directory)) {
             for (Path path : paths.toList()) {
                 if (path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwx------" : "rw-------"));
+                    Files.setPosixFilePermissions(
+                            path, PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwx------" : "rw-------"));
                 }
                 Files.setLastModifiedTime(path, TIME);
             }
@@ -55,6 +58,10 @@ record VerifiedImage(ArchiveFiles.Stored manifest, Set<ArchiveFiles.Stored> blob
     }
 
     static ObjectNode descriptor(String mediaType, ArchiveFiles.Stored blob) {
-        return JsonNodeFactory.instance.objectNode().put("mediaType", mediaType).put("digest", blob.digest()).put("size", blob.bytes());
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("mediaType", mediaType)
+                .put("digest", blob.digest())
+                .put("size", blob.bytes());
     }
 }

@@ -22,7 +22,12 @@ final class MirrorHandler implements HttpHandler {
     private final Tags tags;
     private final PushedRegistry pushed;
 
-    MirrorHandler(MirrorSettings settings, int port, Function<Registry, RegistryClient> clients, Tags tags, PushedRegistry pushed) {
+    MirrorHandler(
+            MirrorSettings settings,
+            int port,
+            Function<Registry, RegistryClient> clients,
+            Tags tags,
+            PushedRegistry pushed) {
         this.settings = settings;
         this.port = port;
         this.clients = clients;

@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;
@@ -46,7 +46,11 @@ public final class MirrorServer implements AutoCloseable {
      * @param pushed the pushed images of a repository
      * @throws OverlayException if a port cannot be bound
      */
-    public static MirrorServer start(MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, Function<String, List<ServedImage>> pushed) {
+    public static MirrorServer start(
+            MirrorSettings settings,
+            Supplier<FetchRequests> group,
+            FetchResources origins,
+            Function<String, List<ServedImage>> pushed) {
         return start(settings, GroupDownloads.of(group), key -> group.get().cached(key), origins, pushed);
     }
 
@@ -66,7 +70,9 @@ public final class MirrorServer implements AutoCloseable {
                     absent -> new RegistryClient(
                             absent, origins, fetch, origins.settings().reuseAuthorization()));
             mirror.listen(
-                    "banyan-mirror", settings.allPorts(), port -> new MirrorHandler(settings, port, clients, tags, new PushedRegistry(settings, pushed)));
+                    "banyan-mirror",
+                    settings.allPorts(),
+                    port -> new MirrorHandler(settings, port, clients, tags, new PushedRegistry(settings, pushed)));
         }
         if (!settings.http().isEmpty()) {
             mirror.listen(

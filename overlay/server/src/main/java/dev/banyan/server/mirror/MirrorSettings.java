@@ -56,7 +56,10 @@ public record MirrorSettings(
         List<String> pushedNames = section.texts("pushed-names", List.of());
         for (String name : pushedNames) {
             if (!name.matches("[a-z0-9_-]+[.:][a-z0-9_.:-]+(/[a-z0-9_.-]+)*")) {
-                throw section.bad("pushed-names", "must list names with their registry and without a tag, such as docker.io/team, but contains '" + name + "'");
+                throw section.bad(
+                        "pushed-names",
+                        "must list names with their registry and without a tag, such as docker.io/team, but contains '"
+                                + name + "'");
             }
         }
         for (int taken : http.keySet()) {
@@ -64,7 +67,8 @@ public record MirrorSettings(
                 throw section.bad("http", "port " + taken + " already serves a registry; choose another port");
             }
         }
-        return new MirrorSettings(port, registries, ports, section.flag("serve-without-origin", false), http, pushedNames);
+        return new MirrorSettings(
+                port, registries, ports, section.flag("serve-without-origin", false), http, pushedNames);
     }
 
     private static <T> SortedMap<Integer, T> byPort(

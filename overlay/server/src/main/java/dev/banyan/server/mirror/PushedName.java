@@ -1,6 +1,7 @@
 package dev.banyan.server.mirror;
 
 import java.util.regex.Pattern;
+
 /**
  * The name of a pushed image, as it follows {@code localhost:PORT/} in a pull. The registries that Docker and podman add to a short name are left out; any
  * other is the first part of the repository.
@@ -9,14 +10,17 @@ import java.util.regex.Pattern;
  */
 public record PushedName(String repository, String reference) {
     private static final Pattern TAG = Pattern.compile("\\w[\\w.-]{0,127}");
-    private static final Pattern IMPLIED = Pattern.compile("docker\\.io|index\\.docker\\.io|(localhost|127\\.0\\.0\\.1)(:\\d+)?");
+    private static final Pattern IMPLIED =
+            Pattern.compile("docker\\.io|index\\.docker\\.io|(localhost|127\\.0\\.0\\.1)(:\\d+)?");
 
     /** Reads a name as {@link ImageName#parse} does, or throws {@link IllegalArgumentException}. */
     public static PushedName parse(String text) {
         ImageName name = ImageName.parse(text);
         String repository = repositoryOf(name.registry(), name.repository());
-        if (RegistryPath.parse(new RegistryPath(repository, RegistryPath.MANIFESTS, name.reference()).toString()).isEmpty()) {
-            throw new IllegalArgumentException("'" + text + "' cannot be the name of a pushed image; use one such as team/app:1.2");
+        if (RegistryPath.parse(new RegistryPath(repository, RegistryPath.MANIFESTS, name.reference()).toString())
+                .isEmpty()) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' cannot be the name of a pushed image; use one such as team/app:1.2");
         }
         return new PushedName(repository, name.reference());
     }

@@ -1,20 +1,21 @@
 package dev.banyan.server.mirror;
 
-import java.io.InputStream;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
-import java.util.Map;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
 import java.util.Locale;
-import dev.banyan.overlay.deploy.ServedImage;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.List;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import java.security.MessageDigest;
+
 /**
  * Serves one request from the pushed images of its repository.
  *
@@ -48,7 +49,9 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
                 String digest = path.hasDigest() ? path.reference().toLowerCase(Locale.ROOT) : image.digest();
                 Path file = image.layout().get().resolve("blobs").resolve(digest.replace(':', '/'));
                 if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-                    return path.kind().equals(RegistryPath.BLOBS) ? blob(image, digest, file) : manifest(image, digest, file);
+                    return path.kind().equals(RegistryPath.BLOBS)
+                            ? blob(image, digest, file)
+                            : manifest(image, digest, file);
                 }
                 if (isNamed(image)) {
                     return damaged(image);
@@ -112,11 +115,16 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
             ErrorResponse.send(exchange, Status.RANGE_NOT_SATISFIABLE, "the blob has " + blobBytes + " bytes");
             return true;
         }
-        exchange.responseHeaders().set("Content-Type", "application/octet-stream").set("Accept-Ranges", "bytes").set("Docker-Content-Digest", digest);
+        exchange.responseHeaders()
+                .set("Content-Type", "application/octet-stream")
+                .set("Accept-Ranges", "bytes")
+                .set("Docker-Content-Digest", digest);
         try (InputStream in = Files.newInputStream(file)) {
             in.skipNBytes(range.from());
             exchange.respond(requested.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
-            return exchange.isHead() || copy(in, range.bytes(), sent -> range.bytes() < blobBytes || sent.equals(digest)) || damaged(image);
+            return exchange.isHead()
+                    || copy(in, range.bytes(), sent -> range.bytes() < blobBytes || sent.equals(digest))
+                    || damaged(image);
         }
     }
 
@@ -140,7 +148,8 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
         if (images.isEmpty() || !path.reference().equals("list")) {
             return false;
         }
-        List<String> tags = images.stream().map(ServedImage::tag).distinct().sorted().toList();
+        List<String> tags =
+                images.stream().map(ServedImage::tag).distinct().sorted().toList();
         exchange.responseHeaders().set("Content-Type", "application/json");
         exchange.respond(Status.OK, JSON.writeValueAsBytes(Map.of("name", path.name(), TAGS, tags)));
         return true;

@@ -1,12 +1,13 @@
 package dev.banyan.server.mirror;
 
-import java.util.function.Function;
-import dev.banyan.server.http.HttpExchange;
-import java.util.Locale;
-import java.io.IOException;
 import dev.banyan.overlay.deploy.ServedImage;
-import java.util.Optional;
+import dev.banyan.server.http.HttpExchange;
+import java.io.IOException;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+
 /**
  * Routes the requests for pushed images. The node is their registry: they are served on {@code banyan.mirror.port} to requests that name no other one, and
  * under the name of another registry only if {@code banyan.mirror.pushed-names} says so.
@@ -22,7 +23,9 @@ record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage
                 .filter(name -> !name.equals("localhost:" + port) && !name.equals("127.0.0.1:" + port));
         Optional<RegistryPath> path = RegistryPath.parse(exchange.uri().getPath());
         if (registry.isPresent()) {
-            return path.isPresent() && isOverridden(registry.get(), path.get()) && pull(exchange, registry.get(), path.get()).serve();
+            return path.isPresent()
+                    && isOverridden(registry.get(), path.get())
+                    && pull(exchange, registry.get(), path.get()).serve();
         }
         exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
         if (exchange.uri().getPath().matches("/v2/?")) {
@@ -30,8 +33,11 @@ record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage
             return true;
         }
         if (path.isPresent() && !pull(exchange, "localhost", path.get()).serve()) {
-            ErrorResponse.send(exchange, Status.NOT_FOUND, new PushedName(path.get().name(), path.get().reference())
-                    + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'");
+            ErrorResponse.send(
+                    exchange,
+                    Status.NOT_FOUND,
+                    new PushedName(path.get().name(), path.get().reference())
+                            + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'");
         }
         return path.isPresent();
     }
@@ -39,7 +45,8 @@ record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage
     /** A list of only the pushed tags would hide those of the registry. */
     private boolean isOverridden(String registry, RegistryPath path) {
         return !path.kind().equals(PushedPull.TAGS)
-                && settings.pushedNames().stream().anyMatch(prefix -> (registry + "/" + path.name() + "/").startsWith(prefix + "/"));
+                && settings.pushedNames().stream()
+                        .anyMatch(prefix -> (registry + "/" + path.name() + "/").startsWith(prefix + "/"));
     }
 
     private PushedPull pull(HttpExchange exchange, String registry, RegistryPath path) {

@@ -1,24 +1,26 @@
 package dev.banyan.server.image;
 
-import java.util.stream.Collectors;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.io.IOException;
-import java.util.stream.IntStream;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
-import dev.banyan.tree.Cases;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.io.ByteArrayInputStream;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
-import java.util.HexFormat;
-import org.junit.jupiter.api.Test;
-import java.util.Arrays;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.tree.Cases;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class ImageArchiveTest {
     private static final byte[] BASE = TestArchive.json("base");
     private static final byte[] APP = TestArchive.json("app");
@@ -31,7 +33,11 @@ class ImageArchiveTest {
     private ImageArchive read(byte[] tar, String only, String... tags) throws IOException {
         Path work = root.resolve("work");
         RecursiveDelete.delete(work);
-        return ImageArchive.of(ArchiveFiles.read(new ByteArrayInputStream(tar), Files.createDirectory(work), BYTES_MAX), work, only, List.of(tags));
+        return ImageArchive.of(
+                ArchiveFiles.read(new ByteArrayInputStream(tar), Files.createDirectory(work), BYTES_MAX),
+                work,
+                only,
+                List.of(tags));
     }
 
     private ImageArchive read(TestArchive archive) throws IOException {
@@ -68,13 +74,16 @@ class ImageArchiveTest {
         archive.files.remove("1/layer.tar");
         archive.links.put("./1/layer.tar", "../0/layer.tar");
         ImageArchive read = read(archive);
-        assertThat(blob(read, read.sources().get(0).digest())).content()
+        assertThat(blob(read, read.sources().get(0).digest()))
+                .content()
                 .containsSubsequence(Sha256.of(BASE), Sha256.of(BASE), "tar+gzip", Sha256.of(TestArchive.gzip(APP)));
     }
 
     @Test
     void usesDockersListIfTheIndexIsEmpty() throws IOException {
-        assertThat(names(read(TestArchive.docker(SHOP, APP).file("index.json", TestArchive.json("{'manifests':null}"))))).containsExactly("shop:1");
+        assertThat(names(
+                        read(TestArchive.docker(SHOP, APP).file("index.json", TestArchive.json("{'manifests':null}")))))
+                .containsExactly("shop:1");
     }
 
     @Test
@@ -86,7 +95,8 @@ class ImageArchiveTest {
                 archive.manifest(attestation) + ",'platform':{'os':'unknown'}",
                 new TestArchive().manifest(BASE) + ",'platform':{'os':'linux','architecture':'arm64'}",
                 new TestArchive().manifest() + ",'platform':{'os':'unknown'}");
-        archive.file("index.json", TestArchive.index(TestArchive.named(archive.blob("index.v1+json", index), "shop:1")));
+        archive.file(
+                "index.json", TestArchive.index(TestArchive.named(archive.blob("index.v1+json", index), "shop:1")));
         ImageArchive read = read(archive);
         assertThat(read.sources().get(0).digest()).isEqualTo(Sha256.of(index));
         assertThat(blob(read, Sha256.of(attestation))).exists();
@@ -99,9 +109,12 @@ class ImageArchiveTest {
     @Test
     void neverGuessesWhichImageANameIsFor() throws IOException {
         TestArchive archive = new TestArchive();
-        byte[] tar = archive.file("index.json", TestArchive.index(
-                TestArchive.named(archive.manifest(BASE), "base:1"),
-                archive.manifest(APP) + ",'annotations':{'org.opencontainers.image.ref.name':'v2'}")).tar();
+        byte[] tar = archive.file(
+                        "index.json",
+                        TestArchive.index(
+                                TestArchive.named(archive.manifest(BASE), "base:1"),
+                                archive.manifest(APP) + ",'annotations':{'org.opencontainers.image.ref.name':'v2'}"))
+                .tar();
         assertRejected(tar, "no repository for v2");
         assertThatThrownBy(() -> read(tar, "", "shop:2")).hasMessageContaining("choose one with --image");
         ImageArchive read = read(tar, "v2", "shop:2");
@@ -111,8 +124,16 @@ class ImageArchiveTest {
 
     @Test
     void rejectsContentThatDoesNotMatchItsDigest() throws IOException {
-        assertRejected(TestArchive.docker(SHOP, APP).file("0/layer.tar", TestArchive.gzip(BASE)).tar(), "does not match");
-        assertRejected(TestArchive.oci(SHOP, APP).file("blobs/sha256/" + Sha256.hex(APP), TestArchive.json("apq")).tar(), "does not match");
+        assertRejected(
+                TestArchive.docker(SHOP, APP)
+                        .file("0/layer.tar", TestArchive.gzip(BASE))
+                        .tar(),
+                "does not match");
+        assertRejected(
+                TestArchive.oci(SHOP, APP)
+                        .file("blobs/sha256/" + Sha256.hex(APP), TestArchive.json("apq"))
+                        .tar(),
+                "does not match");
     }
 
     @Test
@@ -124,16 +145,30 @@ class ImageArchiveTest {
 
     @Test
     void boundsDiskAndMemory() throws IOException {
-        assertRejected(TestArchive.gzip(TestArchive.oci(SHOP, new byte[2 * BYTES_MAX]).tar()), "unpacks to more");
+        assertRejected(
+                TestArchive.gzip(TestArchive.oci(SHOP, new byte[2 * BYTES_MAX]).tar()), "unpacks to more");
         assertRejected(afterHeader('L', "a".repeat(200_000)), "header exceeds");
-        assertRejected(afterHeader('g', IntStream.range(100, 200).mapToObj(key -> "9 k" + key + "=v\n").collect(Collectors.joining())), "damaged header");
-        assertRejected(new TestArchive().file("index.json", TestArchive.json("[" + "{},".repeat(100_000) + "0]")).tar(), "Token count");
+        assertRejected(
+                afterHeader(
+                        'g',
+                        IntStream.range(100, 200)
+                                .mapToObj(key -> "9 k" + key + "=v\n")
+                                .collect(Collectors.joining())),
+                "damaged header");
+        assertRejected(
+                new TestArchive()
+                        .file("index.json", TestArchive.json("[" + "{},".repeat(100_000) + "0]"))
+                        .tar(),
+                "Token count");
     }
 
     @Test
     void namesAndLinksCannotLeaveTheArchive() throws IOException {
         Path outside = Files.write(root.resolve("outside"), APP);
-        TestArchive archive = TestArchive.docker(SHOP, APP).file("../outside", BASE).file(root + "/new", BASE).file("up/new", BASE);
+        TestArchive archive = TestArchive.docker(SHOP, APP)
+                .file("../outside", BASE)
+                .file(root + "/new", BASE)
+                .file("up/new", BASE);
         archive.files.remove("0/layer.tar");
         archive.links.put("up", "..");
         for (String target : List.of(outside.toString(), "layer.tar")) {
@@ -147,7 +182,9 @@ class ImageArchiveTest {
     @Test
     void aDamagedArchiveIsRejectedOrYieldsTheOriginalImage() throws IOException {
         com.sun.management.ThreadMXBean threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-        List<String> digests = List.of(read(sample(0)).sources().get(0).digest(), read(sample(1)).sources().get(0).digest());
+        List<String> digests = List.of(
+                read(sample(0)).sources().get(0).digest(),
+                read(sample(1)).sources().get(0).digest());
         for (int seed : Cases.seeds("banyan.archives", 2000)) {
             byte[] tar = damaged(sample(seed), new SplittableRandom(seed));
             long allocatedBytes = threads.getCurrentThreadAllocatedBytes();
@@ -160,13 +197,18 @@ class ImageArchiveTest {
             } catch (RuntimeException e) {
                 throw new AssertionError("seed=" + seed, e);
             }
-            assertThat(threads.getCurrentThreadAllocatedBytes() - allocatedBytes).as("seed=" + seed).isLessThan(16 << 20);
+            assertThat(threads.getCurrentThreadAllocatedBytes() - allocatedBytes)
+                    .as("seed=" + seed)
+                    .isLessThan(16 << 20);
             assertThat(root.toFile().list()).containsOnly("work");
         }
     }
 
     private static byte[] afterHeader(char type, String content) throws IOException {
-        byte[] tar = new TestArchive().file("header", TestArchive.json(content)).file("next", APP).tar();
+        byte[] tar = new TestArchive()
+                .file("header", TestArchive.json(content))
+                .file("next", APP)
+                .tar();
         tar[156] = (byte) type;
         return withChecksum(tar, 0);
     }
@@ -182,7 +224,8 @@ class ImageArchiveTest {
         return switch (random.nextInt(4)) {
             case 0 -> mutated(archive.tar(), random);
             case 1 -> mutated(TestArchive.gzip(archive.tar()), random);
-            case 2 -> archive.file(name, mutated(archive.files.get(name), random)).tar();
+            case 2 ->
+                archive.file(name, mutated(archive.files.get(name), random)).tar();
             default -> withForgedHeader(archive.tar(), random);
         };
     }
@@ -190,7 +233,8 @@ class ImageArchiveTest {
     private static byte[] mutated(byte[] original, SplittableRandom random) {
         byte[] bytes = original.clone();
         for (int left = 1 + random.nextInt(4); left > 0; left--) {
-            bytes[random.nextInt(bytes.length)] = random.nextBoolean() ? (byte) random.nextInt() : bytes[random.nextInt(bytes.length)];
+            bytes[random.nextInt(bytes.length)] =
+                    random.nextBoolean() ? (byte) random.nextInt() : bytes[random.nextInt(bytes.length)];
         }
         return random.nextInt(4) == 0 ? Arrays.copyOf(bytes, random.nextInt(bytes.length)) : bytes;
     }
@@ -205,7 +249,9 @@ class ImageArchiveTest {
 
     private static byte[] withChecksum(byte[] tar, int start) {
         Arrays.fill(tar, start + 148, start + 156, (byte) ' ');
-        int sum = IntStream.range(start, start + 512).map(index -> tar[index] & 0xff).sum();
+        int sum = IntStream.range(start, start + 512)
+                .map(index -> tar[index] & 0xff)
+                .sum();
         System.arraycopy(TestArchive.json("%06o".formatted(sum)), 0, tar, start + 148, 6);
         return tar;
     }

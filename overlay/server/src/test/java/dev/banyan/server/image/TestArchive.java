@@ -1,22 +1,23 @@
 package dev.banyan.server.image;
 
-import java.io.IOException;
-import java.util.Map;
-import java.util.List;
-import java.util.LinkedHashMap;
-import org.apache.commons.compress.archivers.tar.TarConstants;
-import java.nio.file.Path;
-import java.io.OutputStream;
-import java.nio.file.Files;
-import java.util.zip.GZIPOutputStream;
-import java.util.ArrayList;
-import java.util.stream.Stream;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
-import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
-import java.io.ByteArrayOutputStream;
 import dev.banyan.overlay.digest.Sha256;
-import java.nio.charset.StandardCharsets;
 import dev.banyan.server.mirror.Platform;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
+import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import org.apache.commons.compress.archivers.tar.TarConstants;
+
 /** Builds image archives. JSON is written with single quotes. */
 public final class TestArchive {
     final Map<String, byte[]> files = new LinkedHashMap<>();
@@ -42,22 +43,34 @@ public final class TestArchive {
     /** Adds a blob, and returns the fields of its descriptor. */
     String blob(String type, byte[] content) {
         file("blobs/sha256/" + Sha256.hex(content), content);
-        return "'mediaType':'application/vnd.oci.image.%s','digest':'%s','size':%d".formatted(type, Sha256.of(content), content.length);
+        return "'mediaType':'application/vnd.oci.image.%s','digest':'%s','size':%d"
+                .formatted(type, Sha256.of(content), content.length);
     }
 
     static byte[] config(byte[]... layers) {
         return json("{'os':'linux','architecture':'%s','config':{},'rootfs':{'type':'layers','diff_ids':%s}}"
-                .formatted(Platform.ofThisMachine().architecture(), Stream.of(layers).map(layer -> "'" + Sha256.of(layer) + "'").toList()));
+                .formatted(
+                        Platform.ofThisMachine().architecture(),
+                        Stream.of(layers)
+                                .map(layer -> "'" + Sha256.of(layer) + "'")
+                                .toList()));
     }
 
     /** Adds an image to the layout, and returns the fields of its descriptor. */
     String manifest(byte[]... layers) {
-        return blob("manifest.v1+json", json("{'schemaVersion':2,'config':{%s},'layers':%s}"
-                .formatted(blob("config.v1+json", config(layers)), Stream.of(layers).map(layer -> "{" + blob("layer.v1.tar", layer) + "}").toList())));
+        return blob(
+                "manifest.v1+json",
+                json("{'schemaVersion':2,'config':{%s},'layers':%s}"
+                        .formatted(
+                                blob("config.v1+json", config(layers)),
+                                Stream.of(layers)
+                                        .map(layer -> "{" + blob("layer.v1.tar", layer) + "}")
+                                        .toList())));
     }
 
     static byte[] index(String... descriptors) {
-        return json("{'schemaVersion':2,'manifests':" + Stream.of(descriptors).map(fields -> "{" + fields + "}").toList() + "}");
+        return json("{'schemaVersion':2,'manifests':"
+                + Stream.of(descriptors).map(fields -> "{" + fields + "}").toList() + "}");
     }
 
     static String named(String descriptor, String name) {
@@ -68,7 +81,9 @@ public final class TestArchive {
     public static TestArchive oci(List<String> names, byte[]... layers) {
         TestArchive archive = new TestArchive().file("oci-layout", json("{'imageLayoutVersion':'1.0.0'}"));
         String manifest = archive.manifest(layers);
-        return archive.file("index.json", index(names.stream().map(name -> named(manifest, name)).toArray(String[]::new)));
+        return archive.file(
+                "index.json",
+                index(names.stream().map(name -> named(manifest, name)).toArray(String[]::new)));
     }
 
     /** As earlier versions do. */
@@ -80,8 +95,16 @@ public final class TestArchive {
             paths.add("'" + paths.size() + "/layer.tar'");
         }
         String config = Sha256.hex(config(layers)) + ".json";
-        return archive.file(config, config(layers)).file("manifest.json",
-                json("[{'Config':'%s','RepoTags':%s,'Layers':%s}]".formatted(config, names.stream().map(name -> "'" + name + "'").toList(), paths)));
+        return archive.file(config, config(layers))
+                .file(
+                        "manifest.json",
+                        json("[{'Config':'%s','RepoTags':%s,'Layers':%s}]"
+                                .formatted(
+                                        config,
+                                        names.stream()
+                                                .map(name -> "'" + name + "'")
+                                                .toList(),
+                                        paths)));
     }
 
     public byte[] tar() throws IOException {

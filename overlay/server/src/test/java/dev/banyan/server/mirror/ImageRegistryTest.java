@@ -96,8 +96,8 @@ class ImageRegistryTest {
 
     private ImageRegistry registry(String reference, Map<String, String> headers) {
         Registry registry = Registry.parse(server.uri("").toString());
-        MirrorSettings settings =
-                new MirrorSettings(0, new TreeMap<>(), new TreeMap<>(Map.of(5000, registry)), false, new TreeMap<>(), List.of());
+        MirrorSettings settings = new MirrorSettings(
+                0, new TreeMap<>(), new TreeMap<>(Map.of(5000, registry)), false, new TreeMap<>(), List.of());
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),

@@ -155,7 +155,12 @@ class MirrorFailureTest {
             mirror.close();
         }
         MirrorSettings settings = new MirrorSettings(
-                0, new TreeMap<>(), new TreeMap<>(Map.of(port, Registry.parse(url))), withoutOrigin, new TreeMap<>(), List.of());
+                0,
+                new TreeMap<>(),
+                new TreeMap<>(Map.of(port, Registry.parse(url))),
+                withoutOrigin,
+                new TreeMap<>(),
+                List.of());
         GroupDownloads downloads = new GroupDownloads() {
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {

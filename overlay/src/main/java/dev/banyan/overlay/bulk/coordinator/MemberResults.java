@@ -1,9 +1,9 @@
 package dev.banyan.overlay.bulk.coordinator;
 
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -110,9 +110,12 @@ final class MemberResults {
                         ? "the member left the group"
                         : "the member failed or became unreachable")
                 + " while its hook was running";
-        Optional<SavedBytes> saved = own.state() instanceof MemberState.Verified state ? state.saved() : Optional.empty();
+        Optional<SavedBytes> saved =
+                own.state() instanceof MemberState.Verified state ? state.saved() : Optional.empty();
         return new ResultEntry(
-                own.node(), own.version(), new MemberState.Verified(Optional.of(HookRun.failed(why, List.of())), Optional.empty(), saved));
+                own.node(),
+                own.version(),
+                new MemberState.Verified(Optional.of(HookRun.failed(why, List.of())), Optional.empty(), saved));
     }
 
     /**
@@ -359,6 +362,7 @@ final class MemberResults {
                 sourceFailure,
                 hooks,
                 lacking,
-                summedBytes, saved);
+                summedBytes,
+                saved);
     }
 }

@@ -43,7 +43,9 @@ public record ResultEntry(NodeId node, long version, MemberState state) {
                     .flatMap(run -> run.output().stream())
                     .mapToInt(String::length)
                     .sum();
-            chars += verified.saved().map(saved -> CHARS_OF_A_PLACE + saved.notPatched().length()).orElse(0);
+            chars += verified.saved()
+                    .map(saved -> CHARS_OF_A_PLACE + saved.notPatched().length())
+                    .orElse(0);
         }
         return 1 + chars / CHARS_OF_A_PLACE;
     }

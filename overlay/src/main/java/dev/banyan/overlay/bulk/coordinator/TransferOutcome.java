@@ -1,8 +1,8 @@
 package dev.banyan.overlay.bulk.coordinator;
 
-import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
@@ -88,7 +88,8 @@ public record TransferOutcome(
                 sourceFailure,
                 runs,
                 lackingBytes,
-                summedBytes, saved);
+                summedBytes,
+                saved);
     }
 
     /** For people: {@code 14 of 15 verified}. */

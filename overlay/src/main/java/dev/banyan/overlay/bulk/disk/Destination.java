@@ -92,7 +92,8 @@ public abstract class Destination {
     /** Opens the version that is at the target now, or under another version of its name, as the basis of a delta transfer. The caller closes it. */
     public Optional<SourceContent> previousVersion(Path target) throws IOException {
         Path previous = previousPath(target);
-return Files.isRegularFile(previous, LinkOption.NOFOLLOW_LINKS) ? Optional.of(SourceFile.open(previous, opener))
+        return Files.isRegularFile(previous, LinkOption.NOFOLLOW_LINKS)
+                ? Optional.of(SourceFile.open(previous, opener))
                 : Optional.empty();
     }
 
@@ -223,10 +224,12 @@ return Files.isRegularFile(previous, LinkOption.NOFOLLOW_LINKS) ? Optional.of(So
 
     /** Whether there may be a {@link #previousVersion}. */
     boolean hasPrevious(Path target) {
-        return Files.exists(previousPath(target), LinkOption.NOFOLLOW_LINKS); }
+        return Files.exists(previousPath(target), LinkOption.NOFOLLOW_LINKS);
+    }
 
-final Path previousPath(Path target) {
-return !header.supportsDelta() || !header.isWorthReusing() || Files.exists(target, LinkOption.NOFOLLOW_LINKS)
- ? target : VersionedName.siblings(target).stream().findFirst().orElse(target);
-}
+    final Path previousPath(Path target) {
+        return !header.supportsDelta() || !header.isWorthReusing() || Files.exists(target, LinkOption.NOFOLLOW_LINKS)
+                ? target
+                : VersionedName.siblings(target).stream().findFirst().orElse(target);
+    }
 }

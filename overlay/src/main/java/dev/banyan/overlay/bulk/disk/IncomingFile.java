@@ -55,7 +55,7 @@ public final class IncomingFile implements ChunkFile {
     /** There was a file of this very name at the beginning. */
     private final boolean replaces;
 
-private volatile boolean hasPrevious;
+    private volatile boolean hasPrevious;
 
     private volatile UnaryOperator<StoreException> explain = UnaryOperator.identity();
     private volatile boolean hasRoom;
@@ -86,7 +86,7 @@ private volatile boolean hasPrevious;
         this.earlier = earlier;
         this.existing = existing;
         this.replaces = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
-this.hasPrevious = replaces;
+        this.hasPrevious = replaces;
         // What need not be written needs no room.
         this.hasRoom = existing.isEmpty();
     }
@@ -258,7 +258,8 @@ this.hasPrevious = replaces;
     }
 
     /** Whether there may be a previous version to reuse. */
-public boolean hasPrevious() { return hasPrevious;
+    public boolean hasPrevious() {
+        return hasPrevious;
     }
 
     /** What is there from before; empty when there is nothing to go on with. */

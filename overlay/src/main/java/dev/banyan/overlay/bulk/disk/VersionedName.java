@@ -1,15 +1,16 @@
 package dev.banyan.overlay.bulk.disk;
 
-import java.util.regex.Pattern;
-import java.util.List;
-import org.slf4j.Logger;
-import java.io.UncheckedIOException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.stream.Stream;
 import java.util.Comparator;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+
 /** Recognizes names that differ only in a version, such as {@code app-1.2.jar} and {@code app-1.3-SNAPSHOT.jar}. */
 public final class VersionedName {
     private static final Logger LOG = LoggerFactory.getLogger(VersionedName.class);
@@ -44,7 +45,8 @@ public final class VersionedName {
         }
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.limit(ENTRIES_MAX)
-                    .filter(entry -> !entry.equals(target) && family(String.valueOf(entry.getFileName())).equals(family))
+                    .filter(entry -> !entry.equals(target)
+                            && family(String.valueOf(entry.getFileName())).equals(family))
                     .map(entry -> new Dated(entry, entry.toFile().lastModified()))
                     .sorted(Comparator.comparingLong(Dated::millis)
                             // Reproducible builds give all versions the same time.

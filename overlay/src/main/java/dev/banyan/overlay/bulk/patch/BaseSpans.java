@@ -94,7 +94,12 @@ final class BaseSpans {
             if (last != null && last.endBit() == block.startBit() && last.endBit() - last.startBit() < spanBits) {
                 spans.set(
                         spans.size() - 1,
-                        new Span(last.startBit(), block.endBit(), last.tokenStart(), block.tokenEnd(), last.blockCount() + 1));
+                        new Span(
+                                last.startBit(),
+                                block.endBit(),
+                                last.tokenStart(),
+                                block.tokenEnd(),
+                                last.blockCount() + 1));
             } else {
                 spans.add(new Span(block.startBit(), block.endBit(), block.tokenStart(), block.tokenEnd(), 1));
             }

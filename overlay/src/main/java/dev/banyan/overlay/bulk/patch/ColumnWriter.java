@@ -91,7 +91,8 @@ final class ColumnWriter implements Closeable {
             endFrame();
         }
         if (sizes[column] + length > columns[column].length) {
-            columns[column] = Arrays.copyOf(columns[column], Words.powerOfTwo((long) sizes[column] + length, 1, FRAME_BYTES));
+            columns[column] =
+                    Arrays.copyOf(columns[column], Words.powerOfTwo((long) sizes[column] + length, 1, FRAME_BYTES));
         }
         return columns[column];
     }

@@ -74,7 +74,8 @@ final class CopyFinder {
 
     /** Estimates from evenly spaced samples which share of a range can be copied. Call it before {@link #find}. */
     double sampleShare(PatchInput content, long from, long to) throws IOException {
-        int size = Words.powerOfTwo(16L * HashIndex.strideBytes(sourceBytes, indexSlotsMax), SAMPLE_BYTES_MIN, PatchFormat.WINDOW_BYTES);
+        int size = Words.powerOfTwo(
+                16L * HashIndex.strideBytes(sourceBytes, indexSlotsMax), SAMPLE_BYTES_MIN, PatchFormat.WINDOW_BYTES);
         byte[] sample = new byte[size];
         long[] copiedBytes = {0};
         long sampledBytes = 0;

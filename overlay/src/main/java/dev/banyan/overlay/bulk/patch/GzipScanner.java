@@ -47,7 +47,9 @@ final class GzipScanner {
         for (long start = from; workLeft > 0 && start + MEMBER_BYTES_MIN <= sizeBytes; ) {
             int count = (int) Math.min(buffer.length - 3, sizeBytes - MEMBER_BYTES_MIN + 1 - start);
             input.read(start, buffer, 0, count + 3);
-            for (int at = Words.indexOf(buffer, 0, count, 0x1F); at < count; at = Words.indexOf(buffer, at + 1, count, 0x1F)) {
+            for (int at = Words.indexOf(buffer, 0, count, 0x1F);
+                    at < count;
+                    at = Words.indexOf(buffer, at + 1, count, 0x1F)) {
                 if (buffer[at + 1] == (byte) 0x8B && buffer[at + 2] == 8 && (buffer[at + 3] & 0xE0) == 0) {
                     return start + at;
                 }

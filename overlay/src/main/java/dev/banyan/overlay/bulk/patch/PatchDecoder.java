@@ -52,7 +52,8 @@ public final class PatchDecoder {
      * @throws PatchException if the patch is malformed or does not fit; at most {@code targetBytes} have been written
      * @throws IOException unchanged from any of the arguments
      */
-    public static void decode(PatchInput base, InputStream patch, long targetBytes, OutputStream target, Scratch scratch)
+    public static void decode(
+            PatchInput base, InputStream patch, long targetBytes, OutputStream target, Scratch scratch)
             throws IOException {
         try (ColumnReader columns = new ColumnReader(patch);
                 ScratchFile spill = new ScratchFile(scratch);
@@ -155,7 +156,8 @@ public final class PatchDecoder {
             }
             tokenisedBlockCount += count;
             long startBit = readPosition(PatchFormat.SPANS, tokeniser.bitPosition(), 8 * baseBytes);
-            long start = readPosition(PatchFormat.SPANS, tokeniser.tokenPosition(), PatchFormat.tokenBytesMax(baseBytes));
+            long start =
+                    readPosition(PatchFormat.SPANS, tokeniser.tokenPosition(), PatchFormat.tokenBytesMax(baseBytes));
             tokeniser.seek(startBit, start);
             for (long i = 0; i < count; i++) {
                 tokenisedBits += tokeniser.next().bitCount();

@@ -31,7 +31,8 @@ public final class PatchEncoder {
     private CopyFinder tokenFinder;
     private long copiedEndBit;
 
-    private PatchEncoder(PageCache base, PageCache target, TargetBlocks blocks, ScratchFile baseTokens, ColumnWriter patch) {
+    private PatchEncoder(
+            PageCache base, PageCache target, TargetBlocks blocks, ScratchFile baseTokens, ColumnWriter patch) {
         this.base = base;
         this.target = target;
         this.blocks = blocks;
@@ -72,7 +73,8 @@ public final class PatchEncoder {
     }
 
     private static CopyFinder finderIn(ScratchFile tokens, int indexSlots) {
-        return new CopyFinder(new PageCache(tokens, Math.min(tokens.sizeBytes(), SOURCE_CACHE_BYTES_MAX), null), indexSlots);
+        return new CopyFinder(
+                new PageCache(tokens, Math.min(tokens.sizeBytes(), SOURCE_CACHE_BYTES_MAX), null), indexSlots);
     }
 
     /** Tokenises the members that need it, and estimates the share of the target's tokens that the base has. */

@@ -49,7 +49,8 @@ final class TargetBlocks implements Closeable {
     Tokeniser.Block get(long index) throws IOException {
         records.read(index * RECORD_BYTES, record, 0, RECORD_BYTES);
         ByteBuffer fields = ByteBuffer.wrap(record);
-        return new Tokeniser.Block(fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
+        return new Tokeniser.Block(
+                fields.getLong(), fields.getLong(), fields.getInt(), fields.getLong(), fields.getLong());
     }
 
     private boolean scanOnce(PageCache target, UnchangedMembers unchanged, boolean skipRuns) throws IOException {

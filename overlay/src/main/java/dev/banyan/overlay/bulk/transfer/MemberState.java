@@ -30,7 +30,8 @@ public sealed interface MemberState {
      * @param lackingBytes in a dry run, the bytes that the member would need; otherwise empty. As for the hook
      * @param saved what the member did not have to receive. As for the hook
      */
-    record Verified(Optional<HookRun> hook, Optional<Long> lackingBytes, Optional<SavedBytes> saved) implements MemberState {
+    record Verified(Optional<HookRun> hook, Optional<Long> lackingBytes, Optional<SavedBytes> saved)
+            implements MemberState {
         /** It runs no hook. */
         public Verified() {
             this(Optional.empty());

@@ -20,6 +20,10 @@ public record SavedBytes(long compression, long reuse, long patch, String notPat
 
     /** The sum, with the first reason. */
     public SavedBytes plus(SavedBytes other) {
-        return new SavedBytes(compression + other.compression, reuse + other.reuse, patch + other.patch, notPatched.isEmpty() ? other.notPatched : notPatched);
+        return new SavedBytes(
+                compression + other.compression,
+                reuse + other.reuse,
+                patch + other.patch,
+                notPatched.isEmpty() ? other.notPatched : notPatched);
     }
 }

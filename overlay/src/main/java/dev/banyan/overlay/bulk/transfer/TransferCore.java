@@ -260,7 +260,8 @@ public final class TransferCore {
      *
      * @param linksSlow false if chunks may have waited for the CPU, so that the rate is only a lower bound of the uplink's
      */
-    public List<TransferEffect> compressedSendDone(long nowNanos, int link, int index, int wireBytes, boolean linksSlow) {
+    public List<TransferEffect> compressedSendDone(
+            long nowNanos, int link, int index, int wireBytes, boolean linksSlow) {
         return onLink(nowNanos, link, open -> {
             if (open.downstream.sent(index)) {
                 sent(open, wireBytes);
@@ -329,7 +330,8 @@ public final class TransferCore {
     }
 
     /** The same for a chunk that may be compressed. Credit counts its plain {@code bytes}, measured rates its {@code wireBytes}. */
-    public List<TransferEffect> chunkReceived(long nowNanos, int link, int index, int bytes, int wireBytes, long handle) {
+    public List<TransferEffect> chunkReceived(
+            long nowNanos, int link, int index, int bytes, int wireBytes, long handle) {
         state.nowNanos = nowNanos;
         if (intake.chunk(link, index, bytes, wireBytes, handle)) {
             holdBack.progressed();

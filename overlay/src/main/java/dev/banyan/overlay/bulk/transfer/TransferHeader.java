@@ -49,6 +49,7 @@ public record TransferHeader(
 
     /** Smaller content arrives sooner than a previous version can be reused. */
     public static final long REUSE_BYTES_MIN = 1 << 20;
+
     public static final int CHUNK_BYTES_MAX = 4 * 1024 * 1024;
 
     /** Most bytes of a file; beyond it a double could not count them exactly. */
@@ -258,9 +259,11 @@ public record TransferHeader(
     }
 
     /** Whether the content is large enough for a delta transfer or a patch. */
-public boolean isWorthReusing() { return fileBytes >= REUSE_BYTES_MIN; }
+    public boolean isWorthReusing() {
+        return fileBytes >= REUSE_BYTES_MIN;
+    }
 
-/** Whether any member can join the transfer; see {@link Distribution#isOpen}. */
+    /** Whether any member can join the transfer; see {@link Distribution#isOpen}. */
     public boolean isOpen() {
         return kind.distribution().isOpen();
     }

@@ -1,14 +1,15 @@
 package dev.banyan.overlay.deploy.core;
 
-import java.util.TreeMap;
-import java.util.List;
-import java.util.HexFormat;
-import java.util.SortedMap;
-import java.util.Optional;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.stream.Stream;
+
 /**
  * The pushed images of a group: all that the authorised authors have added and none of them has removed. Concurrent pushes therefore never displace each
  * other. Immutable.
@@ -23,8 +24,11 @@ public final class ImageCatalog {
     private final SortedMap<String, List<PushedImage>> repositories = new TreeMap<>();
 
     public ImageCatalog(Collection<PushedImage> images) {
-        images.stream().sorted(PushedImage.ORDER).forEach(image ->
-                repositories.computeIfAbsent(image.repository(), key -> new ArrayList<>()).add(image));
+        images.stream()
+                .sorted(PushedImage.ORDER)
+                .forEach(image -> repositories
+                        .computeIfAbsent(image.repository(), key -> new ArrayList<>())
+                        .add(image));
         repositories.replaceAll((repository, own) -> List.copyOf(own));
     }
 
@@ -74,7 +78,9 @@ public final class ImageCatalog {
     public List<PushedImage> repeatedBy(List<PushedImage> added) {
         return added.stream()
                 .flatMap(image -> of(image.repository()).stream()
-                        .filter(old -> image.replaces(old) && image.digest().equals(old.digest()) && image.content().equals(old.content())))
+                        .filter(old -> image.replaces(old)
+                                && image.digest().equals(old.digest())
+                                && image.content().equals(old.content())))
                 .toList();
     }
 
@@ -84,14 +90,20 @@ public final class ImageCatalog {
         images.removeAll(repeatedBy(added));
         images.addAll(added);
         ImageCatalog next = new ImageCatalog(images);
-        return new ImageCatalog(added).repositories.values().stream()
-                .flatMap(own -> next.surplus(own.get(0)))
-                .toList();
+        return new ImageCatalog(added)
+                .repositories.values().stream()
+                        .flatMap(own -> next.surplus(own.get(0)))
+                        .toList();
     }
 
     private Stream<PushedImage> surplus(PushedImage newest) {
-        List<PushedImage> series = series(newest.repository(), newest.selector()).toList();
-        List<PushedImage.Push> kept = series.stream().map(PushedImage::push).distinct().limit(newest.keep()).toList();
+        List<PushedImage> series =
+                series(newest.repository(), newest.selector()).toList();
+        List<PushedImage.Push> kept = series.stream()
+                .map(PushedImage::push)
+                .distinct()
+                .limit(newest.keep())
+                .toList();
         return series.stream()
                 .filter(image -> !kept.contains(image.push()))
                 .filter(image -> isReplaced(image) || !(image.pinned() || hidesAnother(image)));
@@ -113,9 +125,12 @@ public final class ImageCatalog {
      */
     public List<PushedImage> named(String repository, String reference) {
         List<PushedImage> named = of(repository).stream()
-                .filter(image -> reference.isEmpty() || image.tag().equals(reference) || image.digest().equals(reference))
+                .filter(image -> reference.isEmpty()
+                        || image.tag().equals(reference)
+                        || image.digest().equals(reference))
                 .toList();
-        List<PushedImage> tagged = named.stream().filter(image -> !isReplaced(image)).toList();
+        List<PushedImage> tagged =
+                named.stream().filter(image -> !isReplaced(image)).toList();
         return of(repository).stream()
                 .filter(image -> named.contains(image) || tagged.stream().anyMatch(one -> one.replaces(image)))
                 .toList();
@@ -123,15 +138,41 @@ public final class ImageCatalog {
 
     /** The images of a repository as completed deployments, by version: the form in which they authorise a holder to supply them. */
     public SortedMap<String, Ledger> ledgers(String repository) {
-        Strategy atOnce = new Strategy(0, 0, false, Duration.ZERO, false, false,
-                new Strategy.Gate(Duration.ZERO, Duration.ZERO, 0, false, 0), 0, Duration.ZERO);
+        Strategy atOnce = new Strategy(
+                0,
+                0,
+                false,
+                Duration.ZERO,
+                false,
+                false,
+                new Strategy.Gate(Duration.ZERO, Duration.ZERO, 0, false, 0),
+                0,
+                Duration.ZERO);
         SortedMap<String, Ledger> ledgers = new TreeMap<>();
         for (PushedImage image : of(repository)) {
             PushedImage.Push push = image.push();
-            Intent intent = new Intent(1, HexFormat.of().toHexDigits(push.id()), Intent.Kind.DEPLOY, push.author(), push.millis(), "",
-                    push.selector(), image.content(), Optional.empty(), push.selector(), atOnce, Optional.empty());
-            Progress complete = new Progress(new Progress.Turn(1, push.author(), 0), Progress.Phase.COMPLETE, 0, false,
-                    Waves.none(0), Targets.NONE, List.of(), Migration.UNSUPPORTED);
+            Intent intent = new Intent(
+                    1,
+                    HexFormat.of().toHexDigits(push.id()),
+                    Intent.Kind.DEPLOY,
+                    push.author(),
+                    push.millis(),
+                    "",
+                    push.selector(),
+                    image.content(),
+                    Optional.empty(),
+                    push.selector(),
+                    atOnce,
+                    Optional.empty());
+            Progress complete = new Progress(
+                    new Progress.Turn(1, push.author(), 0),
+                    Progress.Phase.COMPLETE,
+                    0,
+                    false,
+                    Waves.none(0),
+                    Targets.NONE,
+                    List.of(),
+                    Migration.UNSUPPORTED);
             ledgers.putIfAbsent(image.content().version(), Ledger.EMPTY.with(new Generation(intent, complete)));
         }
         return ledgers;

@@ -1,10 +1,11 @@
 package dev.banyan.overlay.deploy.core;
 
-import java.util.Map;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
+
 /**
  * Decides when a member requests the images of one repository. It requests one at a time, the newest first, so that the others arrive as differences from
  * it. A pure state machine; not thread-safe.

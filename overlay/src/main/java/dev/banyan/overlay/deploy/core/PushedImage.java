@@ -1,8 +1,9 @@
 package dev.banyan.overlay.deploy.core;
 
-import java.util.Comparator;
 import dev.banyan.overlay.digest.Sha256;
+import java.util.Comparator;
 import java.util.HexFormat;
+
 /**
  * One tag of one push. It never changes; pushing the tag again adds another.
  *
@@ -11,9 +12,11 @@ import java.util.HexFormat;
  * @param pinned whether it is exempt from expiry until the tag is pushed again
  * @param keep the number of pushes to keep of this repository and selector
  */
-public record PushedImage(Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
+public record PushedImage(
+        Push push, String repository, String tag, String digest, Content content, boolean pinned, int keep) {
     /** The newest first. */
-    public static final Comparator<PushedImage> ORDER = Comparator.comparingLong((PushedImage image) -> image.push().millis())
+    public static final Comparator<PushedImage> ORDER = Comparator.comparingLong(
+                    (PushedImage image) -> image.push().millis())
             .thenComparingLong(image -> image.push().id())
             .reversed()
             .thenComparing(PushedImage::name);

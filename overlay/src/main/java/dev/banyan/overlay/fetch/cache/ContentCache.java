@@ -72,7 +72,7 @@ public final class ContentCache {
 
     private final Path directory;
     private final CacheSpace space;
-private final DownloadHistory history;
+    private final DownloadHistory history;
     /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
     private final Object replacing = new Object();
 
@@ -80,7 +80,7 @@ private final DownloadHistory history;
     public ContentCache(Path directory, long bytesMax) {
         this.directory = directory;
         this.space = new CacheSpace(this, bytesMax);
-this.history = new DownloadHistory(this);
+        this.history = new DownloadHistory(this);
     }
 
     /** Holds complete and partial content. */
@@ -89,9 +89,11 @@ this.history = new DownloadHistory(this);
     }
 
     /** Finds the earlier versions of content. */
-public DownloadHistory history() { return history; }
+    public DownloadHistory history() {
+        return history;
+    }
 
-/** Reserves room and evicts. */
+    /** Reserves room and evicts. */
     public CacheSpace space() {
         return space;
     }

@@ -1,31 +1,32 @@
 package dev.banyan.overlay.fetch.cache;
 
-import java.util.ArrayList;
-import dev.banyan.overlay.fetch.origin.core.CacheKeys;
-import java.nio.file.Path;
-import java.nio.file.Files;
-import java.util.Map;
-import java.util.stream.Stream;
-import java.util.Comparator;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.bulk.disk.VersionedName;
-import java.util.regex.Pattern;
-import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Collectors;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import dev.banyan.overlay.digest.Sha256;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * The image manifests and large files that this node's clients have requested, from which it infers the earlier versions of a layer or a file. It is a hint, and
  * is stored without a sync in {@code .history}: the line {@code format 1}, then one line for each request, newest first. Blocking; any thread.
@@ -81,14 +82,20 @@ public final class DownloadHistory {
         all.add(0, request);
         List<Request> family = family(request.family());
         if (family.size() > REQUESTS_PER_FAMILY_MAX || all.size() > REQUESTS_MAX) {
-            Request oldest = family.size() > REQUESTS_PER_FAMILY_MAX ? family.get(family.size() - 1) : all.get(REQUESTS_MAX);
+            Request oldest =
+                    family.size() > REQUESTS_PER_FAMILY_MAX ? family.get(family.size() - 1) : all.get(REQUESTS_MAX);
             all.remove(oldest);
             layers.remove(oldest.key());
         }
-        String text = all.stream().map(one -> one.family() + " " + one.key()).collect(Collectors.joining("\n", FORMAT + "\n", "\n"));
+        String text = all.stream()
+                .map(one -> one.family() + " " + one.key())
+                .collect(Collectors.joining("\n", FORMAT + "\n", "\n"));
         try {
             store.prepare();
-            AtomicFile.writeUnsynced(file, file.resolveSibling(".history" + AtomicFile.TEMPORARY_SUFFIX), out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
+            AtomicFile.writeUnsynced(
+                    file,
+                    file.resolveSibling(".history" + AtomicFile.TEMPORARY_SUFFIX),
+                    out -> out.write(text.getBytes(StandardCharsets.UTF_8)));
         } catch (IOException e) {
             LOG.debug("cannot write {}", file, e);
         }
@@ -106,8 +113,12 @@ public final class DownloadHistory {
             List<String> lines = text.limit(REQUESTS_MAX + 1L).toList();
             return lines.indexOf(FORMAT) != 0
                     ? List.of()
-                    : lines.stream().skip(1).map(line -> line.split(" ", 2)).filter(fields -> fields.length == 2)
-                            .map(fields -> new Request(fields[0], fields[1])).toList();
+                    : lines.stream()
+                            .skip(1)
+                            .map(line -> line.split(" ", 2))
+                            .filter(fields -> fields.length == 2)
+                            .map(fields -> new Request(fields[0], fields[1]))
+                            .toList();
         } catch (IOException | UncheckedIOException e) {
             LOG.debug("starting without {}: {}", file, e.toString());
             return List.of();
@@ -115,12 +126,16 @@ public final class DownloadHistory {
     }
 
     private List<Request> family(String family) {
-        return requests().stream().filter(request -> request.family().equals(family)).toList();
+        return requests().stream()
+                .filter(request -> request.family().equals(family))
+                .toList();
     }
 
     /** Whether the key is that of a requested manifest. */
     public synchronized boolean isManifest(String key) {
-        return requests().stream().anyMatch(request -> request.key().equals(key) && request.family().startsWith(IMAGE));
+        return requests().stream()
+                .anyMatch(
+                        request -> request.key().equals(key) && request.family().startsWith(IMAGE));
     }
 
     /** Returns the keys of the cached earlier versions of a layer or a file, newest first. */
@@ -131,7 +146,10 @@ public final class DownloadHistory {
                 if (part.key().equals(key)) {
                     return family(request.family()).stream()
                             .flatMap(other -> counterpart(part, parts, other).stream())
-                            .map(Part::key).distinct().filter(store::has).toList();
+                            .map(Part::key)
+                            .distinct()
+                            .filter(store::has)
+                            .toList();
                 }
             }
         }
@@ -146,7 +164,8 @@ public final class DownloadHistory {
         return candidates.stream()
                 .filter(part -> parts.stream().noneMatch(kept -> kept.key().equals(part.key())))
                 .filter(part -> part.bytes() >= wanted.bytes() / 2 && part.bytes() / 4 <= wanted.bytes())
-                .min(Comparator.comparingLong(part -> part.position() == wanted.position() ? -1 : Math.abs(part.bytes() - wanted.bytes())));
+                .min(Comparator.comparingLong(
+                        part -> part.position() == wanted.position() ? -1 : Math.abs(part.bytes() - wanted.bytes())));
     }
 
     private List<Part> layersOf(Request request) {
@@ -164,7 +183,8 @@ public final class DownloadHistory {
             for (int position = 0; position < Math.min(listed.size(), LAYERS_MAX); position++) {
                 JsonNode layer = listed.path(position);
                 String digest = layer.path("digest").asText();
-                if (digest.matches("sha256:[0-9a-f]{64}") && layer.path("size").asLong() >= TransferHeader.REUSE_BYTES_MIN / 2) {
+                if (digest.matches("sha256:[0-9a-f]{64}")
+                        && layer.path("size").asLong() >= TransferHeader.REUSE_BYTES_MIN / 2) {
                     parts.add(new Part(digest, layer.path("size").asLong(), position));
                 }
             }

@@ -43,7 +43,8 @@ final class CheckedCodec implements Scratch {
     byte[] roundTrip(byte[] base, byte[] target) throws IOException {
         ByteArrayOutputStream patch = new ByteArrayOutputStream();
         assertThat(encode(base, target, patch, Long.MAX_VALUE)).isTrue();
-        assertThat(Arrays.mismatch(decode(base, patch.toByteArray(), target.length), target)).isEqualTo(-1);
+        assertThat(Arrays.mismatch(decode(base, patch.toByteArray(), target.length), target))
+                .isEqualTo(-1);
         return patch.toByteArray();
     }
 

@@ -43,7 +43,10 @@ final class Contents {
         for (int i = 0; i < 3; i++) {
             int from = random.nextInt(bytes.length + 1);
             int to = Math.min(bytes.length, from + random.nextInt(20));
-            bytes = concat(Arrays.copyOf(bytes, from), noise(random, random.nextInt(20)), Arrays.copyOfRange(bytes, to, bytes.length));
+            bytes = concat(
+                    Arrays.copyOf(bytes, from),
+                    noise(random, random.nextInt(20)),
+                    Arrays.copyOfRange(bytes, to, bytes.length));
         }
         return bytes;
     }
@@ -90,7 +93,8 @@ final class Contents {
         int at = 0;
         do {
             int end = Math.min(plain.length, at + random.nextInt(1 << random.nextInt(20)));
-            out.writeBytes(deflate(Arrays.copyOfRange(plain, at, end), random.nextInt(10), random.nextInt(3), end == plain.length));
+            out.writeBytes(deflate(
+                    Arrays.copyOfRange(plain, at, end), random.nextInt(10), random.nextInt(3), end == plain.length));
             at = end;
         } while (at < plain.length);
         return concat(out.toByteArray(), trailer(plain));

@@ -75,14 +75,19 @@ class LargeLayerPatchTest {
                 long startMillis = usedMillis();
                 boolean made = PatchEncoder.encode(base, target, patch, layerBytes / 100, scratch);
                 assertThat(made).isTrue();
-                PatchDecoder.decode(base, new ByteArrayInputStream(patch.toByteArray()), target.sizeBytes(), restored, scratch);
+                PatchDecoder.decode(
+                        base, new ByteArrayInputStream(patch.toByteArray()), target.sizeBytes(), restored, scratch);
                 Files.writeString(directory.resolve("millis"), Long.toString(usedMillis() - startMillis));
                 assertThat(restored.getChecksum().getValue()).isEqualTo(expected);
             }
         }
 
         private static long usedMillis() {
-            return ProcessHandle.current().info().totalCpuDuration().orElseThrow().toMillis();
+            return ProcessHandle.current()
+                    .info()
+                    .totalCpuDuration()
+                    .orElseThrow()
+                    .toMillis();
         }
 
         /**

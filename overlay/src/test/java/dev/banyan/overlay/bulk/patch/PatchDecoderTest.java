@@ -126,7 +126,13 @@ class PatchDecoderTest {
             if (column == chosen) {
                 values = random.nextInt(3) == 0 ? withHugeNumber(random, values) : Contents.damaged(random, values);
             }
-            result = concat(result, ByteBuffer.allocate(8).putInt(values.length).putInt(values.length).array(), values);
+            result = concat(
+                    result,
+                    ByteBuffer.allocate(8)
+                            .putInt(values.length)
+                            .putInt(values.length)
+                            .array(),
+                    values);
         }
         return result;
     }

@@ -49,7 +49,8 @@ class PatchEncoderTest {
             byte[] plain = mixed(random, random.nextInt(8 << random.nextInt(17)));
             byte[] next = random.nextInt(4) == 0 ? plain : edited(random, plain);
             long style = random.nextLong();
-            byte[] member = concat(anyGzip(new Random(style + random.nextInt(4) / 3), next), noise(random, random.nextInt(3)));
+            byte[] member =
+                    concat(anyGzip(new Random(style + random.nextInt(4) / 3), next), noise(random, random.nextInt(3)));
             base = concat(base, noise(random, random.nextInt(3)), anyGzip(new Random(style), plain));
             target = random.nextBoolean() ? concat(target, member) : concat(member, target);
         }
@@ -79,7 +80,8 @@ class PatchEncoderTest {
     @ValueSource(ints = {0, 1, 2, 4, 8, 16, 31})
     void findsTheBlocksAfterOptionalHeaders(int flags) throws IOException {
         byte[] plain = mixed(random, 50_000);
-        assertThat(codec.roundTrip(gzip(plain, flags), gzip(edited(random, plain), flags)).length).isLessThan(5000);
+        assertThat(codec.roundTrip(gzip(plain, flags), gzip(edited(random, plain), flags)).length)
+                .isLessThan(5000);
     }
 
     @Test
@@ -94,7 +96,8 @@ class PatchEncoderTest {
     @ParameterizedTest
     @ValueSource(ints = {1, 2, 3, 4})
     void restoresABlockWhoseTokensCrossWindows(int literalCount) throws IOException {
-        assertThat(codec.roundTrip(longestMatches(9, true), longestMatches(literalCount, true)).length).isLessThan(500);
+        assertThat(codec.roundTrip(longestMatches(9, true), longestMatches(literalCount, true)).length)
+                .isLessThan(500);
         assertThat(codec.scratchBytes()).isGreaterThan(PatchFormat.WINDOW_BYTES);
     }
 
@@ -109,7 +112,8 @@ class PatchEncoderTest {
         byte[] first = gzip(mixed(random, 400_000));
         byte[] second = gzip(mixed(random, 400_000));
         ByteArrayOutputStream patch = new ByteArrayOutputStream();
-        assertThat(codec.encode(concat(first, second), concat(second, noise(random, 50), first), patch, 1000)).isTrue();
+        assertThat(codec.encode(concat(first, second), concat(second, noise(random, 50), first), patch, 1000))
+                .isTrue();
         assertThat(codec.scratchBytes()).isZero();
     }
 
@@ -118,7 +122,8 @@ class PatchEncoderTest {
         byte[] start = mixed(random, 1_000_000);
         byte[] end = mixed(random, 100_000);
         byte[] base = gzip(concat(start, end));
-        assertThat(codec.roundTrip(base, gzip(concat(start, edited(random, end)))).length).isLessThan(8000);
+        assertThat(codec.roundTrip(base, gzip(concat(start, edited(random, end)))).length)
+                .isLessThan(8000);
     }
 
     @ParameterizedTest
@@ -128,7 +133,8 @@ class PatchEncoderTest {
         byte[] plain = mixed(random, 1_500_000);
         byte[] old = gzip(concat(noise(random, removedBytes), plain));
         byte[] rebuilt = gzip(concat(noise(random, 5), edited(random, plain)));
-        assertThat(codec.roundTrip(concat(system, old), concat(system, rebuilt, old)).length).isLessThan(rebuilt.length / 20);
+        assertThat(codec.roundTrip(concat(system, old), concat(system, rebuilt, old)).length)
+                .isLessThan(rebuilt.length / 20);
     }
 
     @Test
@@ -148,8 +154,10 @@ class PatchEncoderTest {
         byte[] target = concat(noise(random, 700_000), kept);
         int size = codec.roundTrip(base, target).length;
         assertThat(size).isLessThan(701_000);
-        assertThat(codec.encode(base, target, new ByteArrayOutputStream(), size)).isTrue();
-        assertThat(codec.encode(base, target, new ByteArrayOutputStream(), size - 1L)).isFalse();
+        assertThat(codec.encode(base, target, new ByteArrayOutputStream(), size))
+                .isTrue();
+        assertThat(codec.encode(base, target, new ByteArrayOutputStream(), size - 1L))
+                .isFalse();
     }
 
     @Test
@@ -197,7 +205,8 @@ class PatchEncoderTest {
                 }
                 return codec.open();
             };
-            assertThatThrownBy(() -> PatchEncoder.encode(base, target, OutputStream.nullOutputStream(), 100_000, scratch))
+            assertThatThrownBy(
+                            () -> PatchEncoder.encode(base, target, OutputStream.nullOutputStream(), 100_000, scratch))
                     .isSameAs(cancelled);
             codec.release(Long.MAX_VALUE);
         }

@@ -1,15 +1,17 @@
 package dev.banyan.overlay.fetch.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
+
+import dev.banyan.overlay.digest.Sha256;
 import java.io.IOException;
-import java.util.List;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import dev.banyan.overlay.digest.Sha256;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 class DownloadHistoryTest {
     private static final int MB = 1 << 20;
 
@@ -67,7 +69,9 @@ class DownloadHistoryTest {
 
     @Test
     void readsFormat1AndSkipsATruncatedLine() throws IOException {
-        Files.writeString(directory.resolve(".history"), "format 1\nimage:ab " + manifest("app2") + "\nimage:ab " + manifest("app1") + "\nima");
+        Files.writeString(
+                directory.resolve(".history"),
+                "format 1\nimage:ab " + manifest("app2") + "\nimage:ab " + manifest("app1") + "\nima");
 
         assertThat(basesOf("app2")).containsExactly(put("app1"));
     }

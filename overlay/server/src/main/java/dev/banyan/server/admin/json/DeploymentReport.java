@@ -1,13 +1,13 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.Savings;
-import org.jspecify.annotations.Nullable;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.Savings;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The state of a deployment; see {@link DeploymentStatus}.
@@ -77,7 +77,8 @@ public record DeploymentReport(
                 status.members().stream().map(Member::of).toList(),
                 status.failures(),
                 status.notes(),
-                status.environment(), savings);
+                status.environment(),
+                savings);
     }
 
     /** The number of members in a state. */

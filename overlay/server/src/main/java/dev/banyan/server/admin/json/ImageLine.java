@@ -6,5 +6,14 @@ package dev.banyan.server.admin.json;
  * @param replaced whether the tag has been pushed again, so that this image is available only by digest
  * @param push the ID of the push
  */
-public record ImageLine(String repository, String tag, String digest, long bytes, String selector, boolean pinned, boolean replaced,
-        String push, String author, long pushedMillis) {}
+public record ImageLine(
+        String repository,
+        String tag,
+        String digest,
+        long bytes,
+        String selector,
+        boolean pinned,
+        boolean replaced,
+        String push,
+        String author,
+        long pushedMillis) {}

@@ -2,6 +2,7 @@ package dev.banyan.server.admin.json;
 
 import java.util.List;
 import java.util.OptionalInt;
+
 /**
  * The options of a push.
  *
@@ -10,4 +11,5 @@ import java.util.OptionalInt;
  * @param selector empty for all members
  * @param keep empty for that of the last push
  */
-public record ImageRequest(List<String> tags, String image, String selector, OptionalInt keep, boolean pin, int maxFailures) {}
+public record ImageRequest(
+        List<String> tags, String image, String selector, OptionalInt keep, boolean pin, int maxFailures) {}

@@ -1,9 +1,10 @@
 package dev.banyan.server.admin.json;
 
-import org.jspecify.annotations.Nullable;
-import dev.banyan.overlay.Savings;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.overlay.Savings;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The state of a push.
  *
@@ -11,7 +12,12 @@ import java.util.List;
  * @param members its targets; empty in the response to an upload
  * @param savings what the ready members saved when they received the images; null while one is downloading
  */
-public record PushReport(List<ImageLine> images, List<ImageLine> expired, List<String> notes, List<Member> members, @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
+public record PushReport(
+        List<ImageLine> images,
+        List<ImageLine> expired,
+        List<String> notes,
+        List<Member> members,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
     /**
      * A target.
      *

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.Savings;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.overlay.Savings;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -75,7 +75,8 @@ public record SendReport(
                 hooks,
                 rehearsal,
                 rollbackVersion,
-                measured, savings);
+                measured,
+                savings);
     }
 
     /**

@@ -1,7 +1,7 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.overlay.Savings;
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.overlay.Savings;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -38,8 +38,12 @@ final class AdminPaths {
             TRANSFER + "/links");
 
     /** GET, with the admin token. */
-    static final List<String> STREAMS =
-            List.of("/v1/topics/TOPIC/messages", "/v1/topics/TOPIC/publish", "/v1/questions/TOPIC", "/v1/send", "/v1/images/push");
+    static final List<String> STREAMS = List.of(
+            "/v1/topics/TOPIC/messages",
+            "/v1/topics/TOPIC/publish",
+            "/v1/questions/TOPIC",
+            "/v1/send",
+            "/v1/images/push");
 
     /** POST. */
     static final List<String> COMMANDS = List.of(

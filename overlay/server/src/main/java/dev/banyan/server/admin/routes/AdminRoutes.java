@@ -227,9 +227,14 @@ final class AdminRoutes extends AllDirectives {
 
     private Route deployments() {
         return concat(
-                path(segment("v1").slash("images"), () -> get(() -> withoutParameters(() -> list("images", backend.images().list())))),
-                path(segment("v1").slash("images").slash("pushes").slash(segment()),
-                        push -> get(() -> withoutParameters(() -> report(backend.images().status(push))))),
+                path(
+                        segment("v1").slash("images"),
+                        () -> get(() -> withoutParameters(
+                                () -> list("images", backend.images().list())))),
+                path(
+                        segment("v1").slash("images").slash("pushes").slash(segment()),
+                        push -> get(() ->
+                                withoutParameters(() -> report(backend.images().status(push))))),
                 path(
                         segment("v1").slash("deployments"),
                         () -> get(() -> inEnvironment(view -> report(deployments.list(view))))),
@@ -248,8 +253,12 @@ final class AdminRoutes extends AllDirectives {
 
     private Route deploymentCommands() {
         return concat(
-                path(segment("v1").slash("images").slash("push"), () -> get(() -> parameters(ImageRoutes.PARAMETERS, images::push))),
-                path(segment("v1").slash("images").slash("remove"), () -> post(() -> withoutParameters(() -> body(images::remove)))),
+                path(
+                        segment("v1").slash("images").slash("push"),
+                        () -> get(() -> parameters(ImageRoutes.PARAMETERS, images::push))),
+                path(
+                        segment("v1").slash("images").slash("remove"),
+                        () -> post(() -> withoutParameters(() -> body(images::remove)))),
                 path(
                         segment("v1").slash("deploy"),
                         () -> post(() -> inEnvironment(view -> body(bytes -> deployments.deploy(view, bytes))))),

@@ -1,15 +1,14 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.server.admin.OptionalSavings;
-import dev.banyan.overlay.DeploymentState;
-import java.util.concurrent.CompletableFuture;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.MigrationDecision;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -72,7 +72,8 @@ final class DeploymentRoutes extends AllDirectives {
         if (!status.finished() || status.generation().state() != DeploymentState.SUCCEEDED) {
             return CompletableFuture.completedStage(plain);
         }
-        return OptionalSavings.orElse(deployments.savings(status).thenApply(savings -> DeploymentReport.of(status, savings)), plain);
+        return OptionalSavings.orElse(
+                deployments.savings(status).thenApply(savings -> DeploymentReport.of(status, savings)), plain);
     }
 
     Route environments(String name) {

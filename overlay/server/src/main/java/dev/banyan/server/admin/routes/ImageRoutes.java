@@ -1,29 +1,30 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.server.admin.json.UploadReport;
-import dev.banyan.server.admin.AdminBackend;
-import java.nio.charset.StandardCharsets;
-import dev.banyan.overlay.deploy.core.ImageCatalog;
-import java.util.OptionalInt;
-import dev.banyan.overlay.DeployOptions;
-import java.util.concurrent.CompletableFuture;
-import java.util.Set;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
-import java.util.Map;
-import dev.banyan.server.admin.json.ImageRequest;
-import java.util.Optional;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
-import java.util.concurrent.Executor;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.UploadReport;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
-import org.apache.pekko.actor.typed.DispatcherSelector;
-import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.stream.javadsl.Flow;
-import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.http.javadsl.server.AllDirectives;
-import org.apache.pekko.http.javadsl.model.ws.TextMessage;
-import org.apache.pekko.http.javadsl.model.ws.Message;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.http.javadsl.model.ws.Message;
+import org.apache.pekko.http.javadsl.model.ws.TextMessage;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.javadsl.Flow;
+
 /** Handles the requests about pushed images. Archives arrive over a WebSocket, as in {@link SendRoutes}. */
 final class ImageRoutes extends AllDirectives {
     static final List<String> PARAMETERS = List.of("tags", "image", RequestBody.WHERE, "keep", "pin", "maxFailures");
@@ -43,7 +44,10 @@ final class ImageRoutes extends AllDirectives {
     Route push(Map<String, List<String>> parameters) {
         ImageBackend.Upload upload = backend.images().upload(request(new QueryParameters(parameters)));
         Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
-                .foldAsync(upload, (same, part) -> CompletableFuture.runAsync(() -> same.append(part.toArray()), blocking).thenApply(done -> same))
+                .foldAsync(
+                        upload,
+                        (same, part) -> CompletableFuture.runAsync(() -> same.append(part.toArray()), blocking)
+                                .thenApply(done -> same))
                 .mapAsync(1, complete -> CompletableFuture.supplyAsync(complete::finish, blocking))
                 .<Object>map(report -> Map.of("pushed", report))
                 .recover(OpenStreams.<Object>failed(UploadReport::error))
@@ -63,7 +67,9 @@ final class ImageRoutes extends AllDirectives {
         return new ImageRequest(
                 given.text("tags").map(tags -> List.of(tags.split(",", -1))).orElse(List.of()),
                 given.text("image").orElse(""),
-                RequestBody.selector(given.values()).map(ImageRoutes::recordable).orElse(""),
+                RequestBody.selector(given.values())
+                        .map(ImageRoutes::recordable)
+                        .orElse(""),
                 keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 Boolean.parseBoolean(given.choice("pin", "false", "true")),
                 given.positive("maxFailures").orElse(0));
@@ -71,7 +77,11 @@ final class ImageRoutes extends AllDirectives {
 
     private static String recordable(Selector selector) {
         try {
-            return DeployOptions.defaults().withSelector(selector).selector().orElseThrow().toString();
+            return DeployOptions.defaults()
+                    .withSelector(selector)
+                    .selector()
+                    .orElseThrow()
+                    .toString();
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(String.valueOf(e.getMessage()));
         }
@@ -86,6 +96,7 @@ final class ImageRoutes extends AllDirectives {
             throw new BadRequestException("to remove all tags, name the repository without a tag or digest");
         }
         return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
-                backend.images().remove(image, allTags).thenApply(removed -> Map.of("images", removed)), ErrorResponses::ofFailure))));
+                backend.images().remove(image, allTags).thenApply(removed -> Map.of("images", removed)),
+                ErrorResponses::ofFailure))));
     }
 }

@@ -1,16 +1,17 @@
 package dev.banyan.server.cli.client;
 
-import java.util.Arrays;
-import java.io.IOException;
-import java.util.Map;
-import java.io.OutputStream;
-import org.jspecify.annotations.Nullable;
-import dev.banyan.server.admin.json.ImageRequest;
-import java.io.BufferedOutputStream;
-import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.json.ImageLine;
-import java.util.List;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.cli.Json;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
 /** The admin API calls for pushed images. See {@link AdminClient} for threads and errors. */
 public final class ImageClient {
     private static final int PART_BYTES = 256 * 1024;
@@ -90,6 +91,8 @@ public final class ImageClient {
 
     /** Returns the removed images. */
     public List<ImageLine> remove(String image, boolean allTags) {
-        return connection.postDeferred("/v1/images/remove", Map.of("image", image, "allTags", allTags), Listed.class).images();
+        return connection
+                .postDeferred("/v1/images/remove", Map.of("image", image, "allTags", allTags), Listed.class)
+                .images();
     }
 }

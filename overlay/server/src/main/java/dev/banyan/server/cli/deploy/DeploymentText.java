@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.deploy;
 
-import dev.banyan.server.cli.transfer.SavingsText;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
 import dev.banyan.overlay.release.core.VersionId;
@@ -12,6 +11,7 @@ import dev.banyan.server.cli.text.Columns;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.cli.text.Table;
+import dev.banyan.server.cli.transfer.SavingsText;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.deploy;
 
-import dev.banyan.server.cli.transfer.SavingsText;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
@@ -15,6 +14,7 @@ import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.transfer.SavingsText;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

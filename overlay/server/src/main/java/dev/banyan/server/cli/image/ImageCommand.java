@@ -1,23 +1,24 @@
 package dev.banyan.server.cli.image;
 
-import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.options.NodeOptions;
-import picocli.CommandLine.Model.CommandSpec;
-import java.util.Set;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Mixin;
-import java.util.stream.Collectors;
-import dev.banyan.server.cli.client.ImageClient;
-import picocli.CommandLine.Parameters;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-import dev.banyan.server.admin.json.PushReport;
-import dev.banyan.server.mirror.PushedName;
 import dev.banyan.server.admin.json.ImageLine;
-import java.util.List;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.ImageClient;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.mirror.PushedName;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 /** {@code banyan image}: container images without a registry. */
 @Command(
         name = "image",
@@ -40,10 +41,14 @@ public final class ImageCommand {
 
     @Command(
             name = "list",
-            description = {"List the pushed images.", "Shows those of this node and of the deployers in its banyan.deploy.from, the newest first."},
+            description = {
+                "List the pushed images.",
+                "Shows those of this node and of the deployers in its banyan.deploy.from, the newest first."
+            },
             footer = {"banyan image list", "banyan image list shop --json"})
     void list(
-            @Parameters(paramLabel = "REPOSITORY", arity = "0..1", description = "Show only this repository.") @Nullable String repository,
+            @Parameters(paramLabel = "REPOSITORY", arity = "0..1", description = "Show only this repository.") @Nullable
+                    String repository,
             @Option(names = "--json", description = "Print a JSON array.") boolean json,
             @Mixin NodeOptions node) {
         String only = repository == null ? "" : parse(repository).repository();
@@ -61,7 +66,10 @@ public final class ImageCommand {
 
     @Command(
             name = "status",
-            description = {"Show which members serve an image.", "Asks the targets of its last push. The exit code is 0 only if all that are online serve it."},
+            description = {
+                "Show which members serve an image.",
+                "Asks the targets of its last push. The exit code is 0 only if all that are online serve it."
+            },
             footer = {"banyan image status shop:1.2"})
     void status(
             @Parameters(paramLabel = "IMAGE", description = "NAME:TAG or NAME@DIGEST.") String image,
@@ -70,24 +78,33 @@ public final class ImageCommand {
         PushedName name = parse(image);
         ImageClient client = node.client().images();
         PushReport report = client.status(client.list().stream()
-                .filter(one -> one.repository().equals(name.repository()) && List.of(one.tag(), one.digest()).contains(name.reference()))
+                .filter(one -> one.repository().equals(name.repository())
+                        && List.of(one.tag(), one.digest()).contains(name.reference()))
                 .findFirst()
-                .orElseThrow(() -> new CommandFailedException(name + " has not been pushed; 'banyan image list' shows the images"))
+                .orElseThrow(() ->
+                        new CommandFailedException(name + " has not been pushed; 'banyan image list' shows the images"))
                 .push());
         if (json) {
             console.printJson(report);
         } else {
             ImageText.members(report.members()).forEach(console::print);
         }
-        Set<String> states = report.members().stream().map(PushReport.Member::state).filter(state -> !state.equals("OFFLINE")).collect(Collectors.toSet());
+        Set<String> states = report.members().stream()
+                .map(PushReport.Member::state)
+                .filter(state -> !state.equals("OFFLINE"))
+                .collect(Collectors.toSet());
         if (!states.equals(Set.of("READY"))) {
-            throw new CommandFailedException(states.isEmpty() ? "no target of " + name + " is online" : "not all targets serve " + name);
+            throw new CommandFailedException(
+                    states.isEmpty() ? "no target of " + name + " is online" : "not all targets serve " + name);
         }
     }
 
     @Command(
             name = "remove",
-            description = {"Remove a pushed image from all members.", "Removing a tag also removes its earlier images. Runtimes keep what they have pulled."},
+            description = {
+                "Remove a pushed image from all members.",
+                "Removing a tag also removes its earlier images. Runtimes keep what they have pulled."
+            },
             footer = {"banyan image remove shop:1.2", "banyan image remove shop --all-tags"})
     void remove(
             @Parameters(paramLabel = "IMAGE", description = "NAME:TAG or NAME@DIGEST.") String image,

@@ -1,16 +1,17 @@
 package dev.banyan.server.cli.image;
 
-import java.nio.file.Files;
 import dev.banyan.server.cli.CommandFailedException;
-import java.io.OutputStream;
 import dev.banyan.server.cli.Stdin;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.stream.Stream;
 import dev.banyan.server.cli.client.ImageClient;
+import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.FileVisitOption;
-import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
+import org.apache.commons.compress.archivers.tar.TarArchiveOutputStream;
+
 /** Reads an archive, an OCI layout or standard input as a tar archive. */
 final class ImageSource {
     private ImageSource() {}
@@ -21,9 +22,10 @@ final class ImageSource {
             return out -> new Stdin(System.in).transferTo(out);
         }
         if (!Files.isReadable(path)) {
-            throw new CommandFailedException("cannot read " + path + (Files.exists(path)
-                    ? ": permission denied"
-                    : ": no such file; for an image in Docker, run 'docker save IMAGE | banyan image push -'"));
+            throw new CommandFailedException("cannot read " + path
+                    + (Files.exists(path)
+                            ? ": permission denied"
+                            : ": no such file; for an image in Docker, run 'docker save IMAGE | banyan image push -'"));
         }
         if (!Files.isDirectory(path)) {
             return out -> Files.copy(path, out);
@@ -40,8 +42,10 @@ final class ImageSource {
         tar.setLongFileMode(TarArchiveOutputStream.LONGFILE_POSIX);
         // Bazel links the blobs into its layouts.
         try (Stream<Path> blobs = Files.walk(layout.resolve("blobs"), 2, FileVisitOption.FOLLOW_LINKS)) {
-            for (Path file : Stream.concat(Stream.of(layout.resolve("index.json")), blobs.filter(Files::isRegularFile)).toList()) {
-                TarArchiveEntry entry = new TarArchiveEntry(layout.relativize(file).toString());
+            for (Path file : Stream.concat(Stream.of(layout.resolve("index.json")), blobs.filter(Files::isRegularFile))
+                    .toList()) {
+                TarArchiveEntry entry =
+                        new TarArchiveEntry(layout.relativize(file).toString());
                 entry.setSize(Files.size(file));
                 tar.putArchiveEntry(entry);
                 Files.copy(file, tar);

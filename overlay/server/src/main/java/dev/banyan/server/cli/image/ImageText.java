@@ -1,15 +1,16 @@
 package dev.banyan.server.cli.image;
 
-import dev.banyan.server.cli.text.Format;
-import java.util.LinkedHashMap;
-import java.util.ArrayList;
-import dev.banyan.server.admin.json.PushReport;
-import java.time.Instant;
-import java.util.Locale;
-import java.util.List;
 import dev.banyan.server.admin.json.ImageLine;
-import java.util.Map;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
 /** Formats pushed images and the states of their members. */
 final class ImageText {
     private static final int DIGEST_CHARS = "sha256:".length() + 12;
@@ -22,7 +23,14 @@ final class ImageText {
     }
 
     static List<String> table(List<ImageLine> images, int width) {
-        Table table = new Table().name("REPOSITORY").name("TAG").text("DIGEST", 1).figure("SIZE", 3).text("WHERE", 2).text("PUSHED", 4).text("BY", 5);
+        Table table = new Table()
+                .name("REPOSITORY")
+                .name("TAG")
+                .text("DIGEST", 1)
+                .figure("SIZE", 3)
+                .text("WHERE", 2)
+                .text("PUSHED", 4)
+                .text("BY", 5);
         for (ImageLine image : images) {
             table.row(List.of(
                     image.repository(),
@@ -39,7 +47,9 @@ final class ImageText {
     /** One line for each state and cause. */
     static List<String> members(List<PushReport.Member> members) {
         Map<List<String>, List<String>> names = new LinkedHashMap<>();
-        members.forEach(member -> names.computeIfAbsent(List.of(member.state(), member.detail()), key -> new ArrayList<>()).add(member.name()));
+        members.forEach(
+                member -> names.computeIfAbsent(List.of(member.state(), member.detail()), key -> new ArrayList<>())
+                        .add(member.name()));
         List<String> lines = new ArrayList<>();
         names.forEach((state, own) -> lines.add(own.size() + " " + state.get(0).toLowerCase(Locale.ROOT) + ": "
                 + Format.names(own, NAMES_MAX) + (state.get(1).isEmpty() ? "" : " (" + state.get(1) + ")")));

@@ -1,32 +1,33 @@
 package dev.banyan.server.cli.image;
 
-import dev.banyan.server.cli.transfer.SavingsText;
-import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.options.TargetOptions;
-import dev.banyan.server.cli.options.NodeOptions;
-import dev.banyan.server.cli.DurationConverter;
-import java.util.OptionalInt;
-import dev.banyan.overlay.deploy.core.ImageCatalog;
-import picocli.CommandLine.Model.CommandSpec;
-import dev.banyan.server.cli.text.Format;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Mixin;
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.ImageClient;
-import picocli.CommandLine.Parameters;
-import org.jspecify.annotations.Nullable;
-import dev.banyan.server.admin.json.ImageRequest;
-import picocli.CommandLine.ParameterException;
-import picocli.CommandLine.Spec;
-import dev.banyan.server.admin.json.PushReport;
-import java.nio.file.Path;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.options.TargetOptions;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.transfer.SavingsText;
 import dev.banyan.server.mirror.PushedName;
-import java.util.Optional;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import dev.banyan.server.cli.Console;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
+
 /** {@code banyan image push}: uploads images to the node, and waits until the members serve them. */
 @Command(
         name = "push",
@@ -44,34 +45,56 @@ final class PushCommand implements Runnable {
 
     private final Console console;
 
-    @Parameters(paramLabel = "FILE", description = "A 'docker save' or OCI archive, which may be gzipped; an OCI layout directory; or - for stdin.")
+    @Parameters(
+            paramLabel = "FILE",
+            description =
+                    "A 'docker save' or OCI archive, which may be gzipped; an OCI layout directory; or - for stdin.")
     private Path file = Path.of("-");
 
-    @Option(names = "--tag", paramLabel = "NAME:TAG", description = "Push the image under this name; repeatable (default: the names in FILE).")
+    @Option(
+            names = "--tag",
+            paramLabel = "NAME:TAG",
+            description = "Push the image under this name; repeatable (default: the names in FILE).")
     private List<String> tags = List.of();
 
     @Option(names = "--image", paramLabel = "NAME", description = "Push only this image of FILE (default: all).")
     private String image = "";
 
-    @Option(names = "--where", paramLabel = "SELECTOR",
-            description = "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: all members).")
+    @Option(
+            names = "--where",
+            paramLabel = "SELECTOR",
+            description =
+                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: all members).")
     private List<String> where = List.of();
 
-    @Option(names = "--keep", paramLabel = "N",
-            description = "Keep the last N pushes of the repository with this selector, and remove older ones (default: as in the last push, or " + ImageCatalog.KEEP_DEFAULT + ").")
+    @Option(
+            names = "--keep",
+            paramLabel = "N",
+            description =
+                    "Keep the last N pushes of the repository with this selector, and remove older ones (default: as in the last push, or "
+                            + ImageCatalog.KEEP_DEFAULT + ").")
     private @Nullable Integer keep;
 
     @Option(names = "--pin", description = "Exempt these tags from --keep, until they are removed.")
     private boolean pin;
 
-    @Option(names = "--max-failures", paramLabel = "N", description = "Succeed even if up to N members refuse or fail (default: 0).")
+    @Option(
+            names = "--max-failures",
+            paramLabel = "N",
+            description = "Succeed even if up to N members refuse or fail (default: 0).")
     private int maxFailures;
 
-    @Option(names = "--detach", description = "Return as soon as the tags are recorded. The node must run until a member has the images.")
+    @Option(
+            names = "--detach",
+            description = "Return as soon as the tags are recorded. The node must run until a member has the images.")
     private boolean detach;
 
-    @Option(names = "--timeout", paramLabel = "TIME", converter = DurationConverter.class,
-            description = "Fail if members lack the images this long after the upload. They continue nevertheless (default: no limit).")
+    @Option(
+            names = "--timeout",
+            paramLabel = "TIME",
+            converter = DurationConverter.class,
+            description =
+                    "Fail if members lack the images this long after the upload. They continue nevertheless (default: no limit).")
     private @Nullable Duration timeout;
 
     @Option(names = "--json", description = "Print the final state as a JSON object.")
@@ -96,26 +119,32 @@ final class PushCommand implements Runnable {
         PushReport pushed = client.push(archive, file.toString().equals("-") ? "stdin" : file.toString(), request);
         pushed.notes().forEach(note -> console.note("banyan: " + note));
         if (!json) {
-            pushed.images().forEach(one -> console.print("pushing " + ImageText.name(one) + " (" + Format.bytes(one.bytes()) + ")"));
+            pushed.images()
+                    .forEach(one ->
+                            console.print("pushing " + ImageText.name(one) + " (" + Format.bytes(one.bytes()) + ")"));
             pushed.expired().forEach(one -> console.print("expired " + ImageText.name(one)));
         }
         PushProgress progress = new PushProgress();
-        PushReport last = detach ? pushed : follow(client, pushed.images().get(0).push(), progress);
+        PushReport last =
+                detach ? pushed : follow(client, pushed.images().get(0).push(), progress);
         if (json) {
-            console.printJson(new PushReport(pushed.images(), pushed.expired(), pushed.notes(), progress.members(), last.savings()));
+            console.printJson(new PushReport(
+                    pushed.images(), pushed.expired(), pushed.notes(), progress.members(), last.savings()));
         } else {
             ImageText.members(progress.members()).forEach(console::print);
             SavingsText.of(last.savings()).ifPresent(text -> console.note("banyan: " + text));
         }
         Optional<String> failure = progress.failure(maxFailures);
         if (!detach && failure.isPresent()) {
-            throw new CommandFailedException(failure.get() + "; it stays recorded, and 'banyan image status' shows the members");
+            throw new CommandFailedException(
+                    failure.get() + "; it stays recorded, and 'banyan image status' shows the members");
         }
     }
 
     private ImageRequest request() {
         if (keep != null && (keep < 1 || keep > ImageCatalog.KEEP_MAX)) {
-            throw new ParameterException(spec.commandLine(), "--keep must be 1 to " + ImageCatalog.KEEP_MAX + ", was " + keep);
+            throw new ParameterException(
+                    spec.commandLine(), "--keep must be 1 to " + ImageCatalog.KEEP_MAX + ", was " + keep);
         }
         if (maxFailures < 0) {
             throw new ParameterException(spec.commandLine(), "--max-failures must be 0 or more, was " + maxFailures);
@@ -125,8 +154,13 @@ final class PushCommand implements Runnable {
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
         }
-        return new ImageRequest(tags, image, TargetOptions.selector(where, spec).map(Selector::toString).orElse(""),
-                keep == null ? OptionalInt.empty() : OptionalInt.of(keep), pin, maxFailures);
+        return new ImageRequest(
+                tags,
+                image,
+                TargetOptions.selector(where, spec).map(Selector::toString).orElse(""),
+                keep == null ? OptionalInt.empty() : OptionalInt.of(keep),
+                pin,
+                maxFailures);
     }
 
     /** Returns the last report. */
@@ -137,7 +171,9 @@ final class PushCommand implements Runnable {
             List<PushReport.Member> members = report.members();
             long nowNanos = System.nanoTime();
             progress.update(nowNanos, members);
-            if (progress.hasEnded() || (timeout != null && Duration.ofNanos(nowNanos - startNanos).compareTo(timeout) >= 0)) {
+            if (progress.hasEnded()
+                    || (timeout != null
+                            && Duration.ofNanos(nowNanos - startNanos).compareTo(timeout) >= 0)) {
                 return report;
             }
             Waiting.pause(POLL.plusMillis(members.size()));

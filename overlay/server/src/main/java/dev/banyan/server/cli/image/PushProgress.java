@@ -1,16 +1,17 @@
 package dev.banyan.server.cli.image;
 
-import java.util.Set;
-import dev.banyan.server.cli.text.Format;
-import java.util.HashSet;
-import java.util.TreeMap;
 import dev.banyan.server.admin.json.PushReport;
-import java.util.HashMap;
-import java.util.SortedMap;
-import java.util.Optional;
-import java.util.List;
+import dev.banyan.server.cli.text.Format;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
 /** Decides from the members' states when a push has ended, and how. A pure state machine; not thread-safe. */
 final class PushProgress {
     /** How long a member may be silent or lack the record. */
@@ -46,7 +47,10 @@ final class PushProgress {
             return isAbsent ? new PushReport.Member(name, "SILENT", "") : member;
         }
         return responded.contains(name)
-                ? new PushReport.Member(name, "FAILED", isAbsent ? "it has stopped responding" : "the record of the push has not reached it")
+                ? new PushReport.Member(
+                        name,
+                        "FAILED",
+                        isAbsent ? "it has stopped responding" : "the record of the push has not reached it")
                 : new PushReport.Member(name, "OFFLINE", "");
     }
 

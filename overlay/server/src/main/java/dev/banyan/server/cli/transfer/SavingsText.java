@@ -1,21 +1,23 @@
 package dev.banyan.server.cli.transfer;
 
-import java.util.Map;
 import dev.banyan.overlay.Savings;
-import java.util.stream.Collectors;
-import java.util.List;
-import java.util.Optional;
-import java.util.ArrayList;
-import org.jspecify.annotations.Nullable;
-import java.util.stream.Stream;
 import dev.banyan.server.cli.text.Format;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
 /** Describes what compression, reuse and patches have saved. */
 public final class SavingsText {
     private SavingsText() {}
 
     /** Returns one line; empty if nothing was saved and no patch was considered. */
     public static Optional<String> of(@Nullable Savings savings) {
-        if (savings == null || (savings.totalBytes() == 0 && savings.notPatched().isEmpty())) {
+        if (savings == null
+                || (savings.totalBytes() == 0 && savings.notPatched().isEmpty())) {
             return Optional.empty();
         }
         String causes = Stream.of(

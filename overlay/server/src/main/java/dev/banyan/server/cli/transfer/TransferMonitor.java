@@ -161,7 +161,10 @@ public final class TransferMonitor {
                 (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
-        if (complete(report) && report.bytesSent() == 0 && report.fileBytes() > ANNOUNCED_BYTES_MAX && !isPatched(report)) {
+        if (complete(report)
+                && report.bytesSent() == 0
+                && report.fileBytes() > ANNOUNCED_BYTES_MAX
+                && !isPatched(report)) {
             console.note("banyan: no data was sent: the recipients already had this content");
         } else {
             SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));

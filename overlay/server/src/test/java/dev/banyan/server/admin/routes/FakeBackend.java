@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.Deployments;
@@ -36,6 +35,7 @@ import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -99,7 +99,8 @@ final class FakeBackend implements AdminBackend {
             null,
             null,
             null,
-            null, null);
+            null,
+            null);
     static final TransferReport TRANSFER = new TransferReport(
             ID,
             "node-1",
@@ -121,7 +122,8 @@ final class FakeBackend implements AdminBackend {
             false,
             false,
             false,
-            null, null);
+            null,
+            null);
     static final TransferMembers MEMBERS = new TransferMembers(
             TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)), null);
     static final JournalEntry ENTRY = new JournalEntry(
@@ -176,7 +178,8 @@ final class FakeBackend implements AdminBackend {
             new NodeStatus.TransferEnds(
                     new TreeMap<>(Map.of("COMPLETE", 4L, "FAILED", 0L)), new TreeMap<>(Map.of("FAILED", 1L))),
             new NodeStatus.Fetched(100, 2000, 30_000),
-            new NodeStatus.Progress(500, 3, 1.5, 900, 40, 1, Map.of("compression", 300L), Map.of("no previous version", 1L)),
+            new NodeStatus.Progress(
+                    500, 3, 1.5, 900, 40, 1, Map.of("compression", 300L), Map.of("no previous version", 1L)),
             new NodeStatus.Resources(
                     List.of(new NodeStatus.Disk("received", "/srv/received", 70, 100)),
                     2,
@@ -569,7 +572,9 @@ final class FakeBackend implements AdminBackend {
     @Override
     public ImageBackend images() {
         return (ImageBackend) Proxy.newProxyInstance(
-                ImageBackend.class.getClassLoader(), new Class<?>[] {ImageBackend.class}, (proxy, method, arguments) -> {
+                ImageBackend.class.getClassLoader(),
+                new Class<?>[] {ImageBackend.class},
+                (proxy, method, arguments) -> {
                     throw new OverlayException("there is no such image");
                 });
     }

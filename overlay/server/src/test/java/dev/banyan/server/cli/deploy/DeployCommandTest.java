@@ -107,7 +107,8 @@ class DeployCommandTest {
 
         assertThat(cluster.deploy(newer).succeeds().err()).containsPattern("saved [0-9.]+ MB by (reuse|patches)");
         JsonNode savings = cluster.status("thrifty").path("savings");
-        assertThat(savings.path("reuseBytes").asLong() + savings.path("patchBytes").asLong())
+        assertThat(savings.path("reuseBytes").asLong()
+                        + savings.path("patchBytes").asLong())
                 .isGreaterThan(3L * library.length);
     }
 

@@ -1,39 +1,42 @@
 package dev.banyan.server.cli.image;
 
-import java.util.Random;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.net.http.HttpResponse;
-import java.io.IOException;
-import java.net.http.HttpRequest;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import java.util.stream.IntStream;
+import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.cli.identity.TokenCluster;
+import dev.banyan.server.cli.identity.TokenCluster.Run;
 import dev.banyan.server.image.TestArchive;
-import java.util.List;
-import org.junit.jupiter.api.AfterAll;
-import java.nio.file.Path;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.file.Files;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.stream.Stream;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.util.Arrays;
-import java.net.URI;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.FreePorts;
-import dev.banyan.server.cli.identity.TokenCluster;
-import java.net.http.HttpClient;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.concurrent.FutureTask;
-import dev.banyan.server.cli.identity.TokenCluster.Run;
-import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.api.io.TempDir;
+
 /** The issuer and {@code ci} push to {@code web} and {@code db}, which have a mirror. Only {@code web} follows {@code ci}. */
 @Tag("long")
 class ImagePushTest {
-    private static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private static final HttpClient HTTP =
+            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private static final byte[] BASE = TestArchive.json("base".repeat(100_000));
     private static final int WEB = FreePorts.next();
     private static final int DB = FreePorts.next();
@@ -61,21 +64,30 @@ class ImagePushTest {
 
     private static void startWeb() {
         String program = "[\"/usr/bin/touch\", \"" + root.resolve("ran") + "\"]";
-        nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + WEB, "banyan.mirror.pushed-names=[\"registry.invalid/team\"]",
-                "banyan.receive.hook-from=[ci]", "banyan.receive.hook=" + program, "banyan.receive.health-check=" + program);
+        nodes.start(
+                "web",
+                "banyan.labels.role=web",
+                "banyan.mirror.port=" + WEB,
+                "banyan.mirror.pushed-names=[\"registry.invalid/team\"]",
+                "banyan.receive.hook-from=[ci]",
+                "banyan.receive.hook=" + program,
+                "banyan.receive.health-check=" + program);
     }
 
     private static void awaitMembers() {
         for (String name : List.of("issuer", "ci")) {
             await().untilAsserted(() -> assertThat(json(nodes.at(name, "members", "--json")))
-                    .filteredOn(member -> member.path("labelsKnown").asBoolean()).hasSize(4));
+                    .filteredOn(member -> member.path("labelsKnown").asBoolean())
+                    .hasSize(4));
         }
     }
 
     @AfterAll
     static void stop() {
         nodes.close();
-        assertThat(root.resolve("ran")).as("the trace of a hook or health check").doesNotExist();
+        assertThat(root.resolve("ran"))
+                .as("the trace of a hook or health check")
+                .doesNotExist();
         assertThat(nodes.directory("issuer").resolve("state/image-uploads")).isEmptyDirectory();
     }
 
@@ -93,7 +105,12 @@ class ImagePushTest {
     }
 
     private static Run push(String node, Path file, String... options) {
-        return nodes.at(node, Stream.concat(Stream.of("image", "push", file.toString(), "--json", "--timeout", "3m"), Stream.of(options)).toArray(String[]::new));
+        return nodes.at(
+                node,
+                Stream.concat(
+                                Stream.of("image", "push", file.toString(), "--json", "--timeout", "3m"),
+                                Stream.of(options))
+                        .toArray(String[]::new));
     }
 
     private static HttpResponse<byte[]> get(int port, String path, String... range) throws Exception {
@@ -110,12 +127,17 @@ class ImagePushTest {
 
     private static List<Path> stored(String repository) throws IOException {
         try (Stream<Path> names = Files.list(nodes.directory("web").resolve("received"))) {
-            return names.filter(path -> path.getFileName().toString().startsWith("banyan-image-" + repository + "-")).sorted().toList();
+            return names.filter(path -> path.getFileName().toString().startsWith("banyan-image-" + repository + "-"))
+                    .sorted()
+                    .toList();
         }
     }
 
     private static Path baseLayer(String repository) throws IOException {
-        return stored(repository).get(0).resolve("blobs/sha256/" + Sha256.hex(BASE)).toRealPath();
+        return stored(repository)
+                .get(0)
+                .resolve("blobs/sha256/" + Sha256.hex(BASE))
+                .toRealPath();
     }
 
     @Test
@@ -127,12 +149,15 @@ class ImagePushTest {
         assertThat(resolve(DB, "shop", first)).isEqualTo(first);
         assertThat(baseLayer("shop")).isNotEqualTo(firstBase);
         assertThat(Files.isSameFile(firstBase, baseLayer("shop"))).isTrue();
-        assertThat(get(WEB, "shop/blobs/" + Sha256.of(BASE), "bytes=1-3").body()).asString().isEqualTo("ase");
+        assertThat(get(WEB, "shop/blobs/" + Sha256.of(BASE), "bytes=1-3").body())
+                .asString()
+                .isEqualTo("ase");
         assertThat(get(WEB, "other/blobs/" + Sha256.of(BASE)).statusCode()).isEqualTo(404);
         assertThat(nodes.at("web", "image", "list", "shop").succeeds().out()).contains("(was latest)");
         assertThat(nodes.at("web", "image", "status", "shop").succeeds().out()).contains("2 ready: db, web");
 
-        assertThat(json(push("issuer", "shop:3", "3")).at("/expired/0/digest").asText()).isEqualTo(first);
+        assertThat(json(push("issuer", "shop:3", "3")).at("/expired/0/digest").asText())
+                .isEqualTo(first);
         assertThat(resolve(WEB, "shop", first)).isEqualTo("404");
 
         nodes.at("ci", "image", "remove", "shop").fails("does not name ci on db");
@@ -162,7 +187,8 @@ class ImagePushTest {
         push("ci", "refused", "1", "--where", "role!=db").fails("issuer (banyan.mirror.port is not set");
         push("issuer", "refused", "1", "--where", "role=none").fails("matches role=none");
         push("issuer", Files.createFile(root.resolve("empty.tar"))).fails("it is empty");
-        assertThat(json(nodes.at("issuer", "image", "list", "refused", "--json"))).isEmpty();
+        assertThat(json(nodes.at("issuer", "image", "list", "refused", "--json")))
+                .isEmpty();
 
         String digest = digest(push("ci", "refused", "1", "--max-failures", "1"));
         assertThat(resolve(WEB, "refused", "latest")).isEqualTo(digest);
@@ -180,9 +206,12 @@ class ImagePushTest {
 
     @Test
     void neitherASentDirectoryNorAModifiedLayerIsServed() throws Exception {
-        String digest = digest(push("issuer", TestArchive.oci(List.of("safe"), BASE).writeDirectory(root.resolve("layout"))));
-        Path alike = TestArchive.oci(List.of("safe")).writeDirectory(root.resolve(stored("safe").get(0).getFileName()));
-        assertThat(nodes.at("issuer", "send", alike.toString(), "--to", "web").exitCode()).isOne();
+        String digest =
+                digest(push("issuer", TestArchive.oci(List.of("safe"), BASE).writeDirectory(root.resolve("layout"))));
+        Path alike = TestArchive.oci(List.of("safe"))
+                .writeDirectory(root.resolve(stored("safe").get(0).getFileName()));
+        assertThat(nodes.at("issuer", "send", alike.toString(), "--to", "web").exitCode())
+                .isOne();
         nodes.at("issuer", "deploy", alike.toString()).fails("banyan image");
         assertThat(resolve(WEB, "safe", "latest")).isEqualTo(digest);
 
@@ -210,7 +239,9 @@ class ImagePushTest {
     @Test
     @Tag("extended")
     void servesMoreRepositoriesThanANodeHasRecords() throws Exception {
-        String names = IntStream.range(0, 350).mapToObj(index -> "many" + index % 70 + ":" + index).collect(Collectors.joining(","));
+        String names = IntStream.range(0, 350)
+                .mapToObj(index -> "many" + index % 70 + ":" + index)
+                .collect(Collectors.joining(","));
         String digest = digest(push("issuer", names, "1"));
         for (int index = 0; index < 350; index++) {
             assertThat(resolve(WEB, "many" + index % 70, String.valueOf(index))).isEqualTo(digest);
@@ -233,9 +264,14 @@ class ImagePushTest {
         byte[] layer = new byte[2 << 20];
         new Random(1).nextBytes(layer);
         Path first = TestArchive.oci(List.of("saved:1"), layer).writeDirectory(root.resolve("saved-1"));
-        Path second = TestArchive.oci(List.of("saved:2", "saved:latest"), layer, TestArchive.json("2")).writeDirectory(root.resolve("saved-2"));
+        Path second = TestArchive.oci(List.of("saved:2", "saved:latest"), layer, TestArchive.json("2"))
+                .writeDirectory(root.resolve("saved-2"));
 
-        assertThat(nodes.at("issuer", "image", "push", first.toString()).succeeds().err()).contains("no patch on 2 members");
-        assertThat(json(push("issuer", second)).at("/savings/reuseBytes").asLong()).isBetween(layer.length + 1L, 2L * layer.length);
+        assertThat(nodes.at("issuer", "image", "push", first.toString())
+                        .succeeds()
+                        .err())
+                .contains("no patch on 2 members");
+        assertThat(json(push("issuer", second)).at("/savings/reuseBytes").asLong())
+                .isBetween(layer.length + 1L, 2L * layer.length);
     }
 }

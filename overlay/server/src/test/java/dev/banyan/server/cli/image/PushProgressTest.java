@@ -1,16 +1,19 @@
 package dev.banyan.server.cli.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
+
 import dev.banyan.server.admin.json.PushReport;
+import java.util.List;
 import org.junit.jupiter.api.Test;
+
 class PushProgressTest {
     private static final long LATER = 2 * PushProgress.PATIENCE.toNanos();
 
     private final PushProgress progress = new PushProgress();
 
     private void report(long nowNanos, String first, String second) {
-        progress.update(nowNanos, List.of(new PushReport.Member("a", first, ""), new PushReport.Member("b", second, "")));
+        progress.update(
+                nowNanos, List.of(new PushReport.Member("a", first, ""), new PushReport.Member("b", second, "")));
     }
 
     @Test

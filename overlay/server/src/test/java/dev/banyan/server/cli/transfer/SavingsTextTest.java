@@ -1,11 +1,13 @@
 package dev.banyan.server.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.bulk.transfer.SavedBytes;
+import dev.banyan.overlay.transfers.SavingsSum;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import dev.banyan.overlay.transfers.SavingsSum;
-import dev.banyan.overlay.Savings;
+
 class SavingsTextTest {
     @Test
     void withoutFiguresThereIsNoLine() {

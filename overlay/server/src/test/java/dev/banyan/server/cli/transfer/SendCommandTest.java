@@ -242,7 +242,8 @@ class SendCommandTest extends AdminCommandTest {
                 null,
                 rehearsal,
                 null,
-                null, null);
+                null,
+                null);
     }
 
     @Test
@@ -379,7 +380,8 @@ class SendCommandTest extends AdminCommandTest {
                 hooks,
                 null,
                 null,
-                null, null);
+                null,
+                null);
     }
 
     private static String json(SendReport report) {

@@ -99,6 +99,7 @@ class StallDetectorTest {
                 null,
                 null,
                 null,
-                null, null);
+                null,
+                null);
     }
 }
