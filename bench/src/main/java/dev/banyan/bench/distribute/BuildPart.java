@@ -14,6 +14,7 @@ import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.TransferStatus;
 import java.io.IOException;
 import java.net.HttpURLConnection;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Files;
@@ -60,7 +61,7 @@ public final class BuildPart implements Part {
 
     private URI serve(String path, Path file) throws IOException {
         if (registry == null) {
-            registry = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
+            registry = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
             registry.start();
         }
         registry.createContext(path, exchange -> {

@@ -63,7 +63,8 @@ class DurableWritesTest {
 
     @Test
     void onlyCachesSkipTheSync() {
-        assertThat(users(AtomicFile.class, "writeUnsynced")).containsOnly("CacheLabels", "DigestFile", "DownloadHistory", "SentVersions");
+        assertThat(users(AtomicFile.class, "writeUnsynced"))
+                .containsOnly("CacheLabels", "DigestFile", "DownloadHistory", "SentVersions");
     }
 
     /** The top-level classes that call or refer to the matching methods. */

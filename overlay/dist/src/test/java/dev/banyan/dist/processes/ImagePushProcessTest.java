@@ -1,21 +1,23 @@
 package dev.banyan.dist.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.io.IOException;
-import org.junit.jupiter.api.condition.EnabledIf;
-import dev.banyan.server.image.TestArchive;
-import java.util.List;
+import static org.awaitility.Awaitility.await;
+
 import dev.banyan.server.CommandProcess;
-import java.nio.file.Path;
+import dev.banyan.server.cli.identity.TokenCluster;
+import dev.banyan.server.image.TestArchive;
+import java.io.IOException;
 import java.nio.file.Files;
-import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import dev.banyan.server.cli.identity.TokenCluster;
-import java.nio.file.StandardOpenOption;
-import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.api.condition.EnabledIf;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Pushed images with real processes and runtimes, and no registry. n2 pushes, and n3 and n4 have a mirror. */
 @Tag("long")
 class ImagePushProcessTest {
@@ -27,15 +29,22 @@ class ImagePushProcessTest {
     private final List<Integer> mirrors = ProcessFleet.freePorts(2);
 
     static boolean canRunContainers() throws Exception {
-        return new ProcessBuilder("sh", "-c", "command -v containerd && command -v runc && command -v skopeo && unshare -mnpf --mount-proc true")
-                .start().waitFor() == 0;
+        return new ProcessBuilder(
+                                "sh",
+                                "-c",
+                                "command -v containerd && command -v runc && command -v skopeo && unshare -mnpf --mount-proc true")
+                        .start()
+                        .waitFor()
+                == 0;
     }
 
     private ProcessFleet fleet() throws IOException {
         ProcessFleet fleet = ProcessFleet.withEdges(directory, 4, SETTINGS);
         for (int index = 0; index < mirrors.size(); index++) {
-            Files.writeString(fleet.node("n" + (index + 3)).config,
-                    "banyan { labels.role = web, mirror.port = " + mirrors.get(index) + " }", StandardOpenOption.APPEND);
+            Files.writeString(
+                    fleet.node("n" + (index + 3)).config,
+                    "banyan { labels.role = web, mirror.port = " + mirrors.get(index) + " }",
+                    StandardOpenOption.APPEND);
         }
         return fleet;
     }
@@ -49,12 +58,14 @@ class ImagePushProcessTest {
     }
 
     private static TokenCluster.Run at(NodeProcess node, String... words) {
-        return TokenCluster.run(Stream.concat(Stream.of(words), Stream.of("--node", node.config.toString())).toArray(String[]::new));
+        return TokenCluster.run(Stream.concat(Stream.of(words), Stream.of("--node", node.config.toString()))
+                .toArray(String[]::new));
     }
 
     private String run(ProcessBuilder command) throws Exception {
         Path log = Files.createTempFile(directory, "command", ".log");
-        Process process = command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+        Process process =
+                command.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         try {
             await().until(() -> !process.isAlive());
             assertThat(process.exitValue()).as(Files.readString(log)).isZero();
@@ -76,8 +87,13 @@ class ImagePushProcessTest {
                 base.file(word.substring(1), Files.readAllBytes(Path.of(word)));
             }
         }
-        byte[] application = new TestArchive().file("greeting", TestArchive.json("hello from the shop")).tar();
-        Files.write(directory.resolve("saved.tar"), TestArchive.docker(List.of("shop:saved"), base.tar(), application).tar());
+        byte[] application = new TestArchive()
+                .file("greeting", TestArchive.json("hello from the shop"))
+                .tar();
+        Files.write(
+                directory.resolve("saved.tar"),
+                TestArchive.docker(List.of("shop:saved"), base.tar(), application)
+                        .tar());
         run("skopeo --insecure-policy copy --digestfile digest docker-archive:saved.tar oci-archive:shop.tar:shop:1");
         return directory.resolve("shop.tar");
     }
@@ -108,22 +124,29 @@ class ImagePushProcessTest {
         try (ProcessFleet fleet = fleet()) {
             startThree(fleet);
             NodeProcess pusher = fleet.node("n2");
-            assertThat(run(CommandProcess.of("image", "push", "-", "--where", "role=web", "--node", pusher.config.toString())
-                    .redirectInput(image.toFile()))).contains("1 ready: n3");
-            at(pusher, "image", "push", directory.resolve("saved.tar").toString(), "--where", "role=web").succeeds();
+            assertThat(run(CommandProcess.of(
+                                    "image", "push", "-", "--where", "role=web", "--node", pusher.config.toString())
+                            .redirectInput(image.toFile())))
+                    .contains("1 ready: n3");
+            at(pusher, "image", "push", directory.resolve("saved.tar").toString(), "--where", "role=web")
+                    .succeeds();
             pusher.kill();
 
             NodeProcess late = fleet.node("n4").start();
             for (String tag : List.of("shop:saved", "shop:1")) {
-                await().untilAsserted(() -> assertThat(at(late, "image", "status", tag).out()).contains("2 ready: n3, n4"));
+                await().untilAsserted(() ->
+                        assertThat(at(late, "image", "status", tag).out()).contains("2 ready: n3, n4"));
             }
             List<String> references = List.of(":1", ":saved", "@" + Files.readString(directory.resolve("digest")));
             for (String reference : references) {
-                String ctr = "ctr --address " + directory.resolve("c.sock") + " --namespace pull-" + references.indexOf(reference);
+                String ctr = "ctr --address " + directory.resolve("c.sock") + " --namespace pull-"
+                        + references.indexOf(reference);
                 String name = "localhost:" + mirrors.get(1) + "/shop" + reference;
                 run(ctr + " images pull --snapshotter native " + name);
-                assertThat(run(ctr + " run --rm --snapshotter native --cgroup= --fifo-dir " + directory + " --runc-root "
-                        + directory.resolve("runc") + " " + name + " shop /bin/cat /greeting")).contains("hello from the shop");
+                assertThat(run(ctr + " run --rm --snapshotter native --cgroup= --fifo-dir " + directory
+                                + " --runc-root " + directory.resolve("runc") + " " + name
+                                + " shop /bin/cat /greeting"))
+                        .contains("hello from the shop");
             }
         } finally {
             containerd.destroyForcibly().waitFor();
@@ -132,14 +155,23 @@ class ImagePushProcessTest {
 
     @Test
     @Tag("extended")
-    @EnabledIfSystemProperty(named = "banyan.former", matches = ".+", disabledReason = "needs the builds of .ci/former-build")
+    @EnabledIfSystemProperty(
+            named = "banyan.former",
+            matches = ".+",
+            disabledReason = "needs the builds of .ci/former-build")
     void aRootOfTheLatestReleaseIsNoTargetButRelaysThePush() throws Exception {
-        String image = Files.write(directory.resolve("shop.tar"), TestArchive.oci(List.of("shop:1"), new byte[500_000]).tar()).toString();
+        String image = Files.write(
+                        directory.resolve("shop.tar"),
+                        TestArchive.oci(List.of("shop:1"), new byte[500_000]).tar())
+                .toString();
         try (ProcessFleet fleet = fleet()) {
             fleet.node("n1").install(RollingUpgradeTest.LATEST);
             startThree(fleet);
             at(fleet.node("n2"), "image", "push", image).fails("n1 (it runs an earlier release");
-            assertThat(at(fleet.node("n2"), "image", "push", image, "--where", "role=web").succeeds().out()).contains("1 ready: n3");
+            assertThat(at(fleet.node("n2"), "image", "push", image, "--where", "role=web")
+                            .succeeds()
+                            .out())
+                    .contains("1 ready: n3");
         }
     }
 }

@@ -1,29 +1,36 @@
 package dev.banyan.dist.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.io.TempDir;
-import java.io.UncheckedIOException;
-import java.io.IOException;
-import java.util.List;
-import java.nio.file.Files;
-import java.nio.file.Path;
+import static org.awaitility.Awaitility.await;
+
 import com.fasterxml.jackson.databind.JsonNode;
-import org.junit.jupiter.api.Test;
 import dev.banyan.overlay.patch.Builds;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
-import static org.awaitility.Awaitility.await;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
-import java.nio.file.NoSuchFileException;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Patches while processes are killed, in a group whose root runs the latest release. See {@link RollingUpgradeTest} for the builds. */
 @Tag("long")
-@EnabledIfSystemProperty(named = "banyan.former", matches = ".+", disabledReason = "needs the builds of .ci/former-build")
+@EnabledIfSystemProperty(
+        named = "banyan.former",
+        matches = ".+",
+        disabledReason = "needs the builds of .ci/former-build")
 class PatchProcessTest {
     private static final int BYTES = 12 << 20;
 
     /** Interprets the codec, so that it can be caught at work. */
-    private static final List<String> SLOW_CODEC = List.of("env", "JAVA_TOOL_OPTIONS=-XX:CompileCommand=quiet -XX:CompileCommand=exclude,dev.banyan.overlay.bulk.patch.*::*");
+    private static final List<String> SLOW_CODEC = List.of(
+            "env",
+            "JAVA_TOOL_OPTIONS=-XX:CompileCommand=quiet -XX:CompileCommand=exclude,dev.banyan.overlay.bulk.patch.*::*");
 
     @TempDir
     Path directory;
@@ -31,7 +38,8 @@ class PatchProcessTest {
     @Test
     void everyMemberEndsWithTheRightBytesAndNoLeftovers() throws Exception {
         // The limit makes patches worthwhile on loopback, with a setting that the release knows.
-        try (ProcessFleet fleet = ProcessFleet.withEdges(directory, 4, "link.threads = 1, bulk.source-limit = 300mbit")) {
+        try (ProcessFleet fleet =
+                ProcessFleet.withEdges(directory, 4, "link.threads = 1, bulk.source-limit = 300mbit")) {
             fleet.node("n1").install(RollingUpgradeTest.LATEST);
             NodeProcess maker = fleet.node("n2");
             NodeProcess restorer = fleet.node("n3");
@@ -46,7 +54,10 @@ class PatchProcessTest {
             await("the encoder").until(() -> hasScratchFile(maker));
             killAndRestart(maker);
             JsonNode sent = maker.send(build(3));
-            restorer.awaitTransfer("restored chunks", file, transfer -> transfer.at("/savings/patchBytes").asLong() > 0);
+            restorer.awaitTransfer(
+                    "restored chunks",
+                    file,
+                    transfer -> transfer.at("/savings/patchBytes").asLong() > 0);
             ProcessFleet.awaitPart(restorer, file, 0);
             killAndRestart(restorer);
             awaitCopies(fleet, maker, file, sent);
@@ -61,7 +72,9 @@ class PatchProcessTest {
 
             await().ignoreExceptionsInstanceOf(UncheckedIOException.class).untilAsserted(() -> {
                 try (Stream<Path> files = Files.walk(directory)) {
-                    assertThat(files.filter(path -> path.getFileName().toString().startsWith("."))).isEmpty();
+                    assertThat(files.filter(
+                                    path -> path.getFileName().toString().startsWith(".")))
+                            .isEmpty();
                 }
             });
         }
@@ -92,13 +105,19 @@ class PatchProcessTest {
 
     private static void awaitCopies(ProcessFleet fleet, NodeProcess source, Path file, JsonNode sent) {
         for (NodeProcess node : fleet.without(source)) {
-            node.awaitTransfer("the complete file", file, transfer -> transfer.path("id").equals(sent.path("id")) && transfer.path("state").asText().equals("COMPLETE"));
+            node.awaitTransfer(
+                    "the complete file",
+                    file,
+                    transfer -> transfer.path("id").equals(sent.path("id"))
+                            && transfer.path("state").asText().equals("COMPLETE"));
             ProcessFleet.awaitFile(node, file);
         }
     }
 
     private static void assertPatched(NodeProcess node, Path file) throws IOException {
         JsonNode savings = node.transfer(file).path("savings");
-        assertThat(savings.path("patchBytes").asLong()).as(savings.toString()).isGreaterThan(Files.size(file) * 95 / 100);
+        assertThat(savings.path("patchBytes").asLong())
+                .as(savings.toString())
+                .isGreaterThan(Files.size(file) * 95 / 100);
     }
 }
