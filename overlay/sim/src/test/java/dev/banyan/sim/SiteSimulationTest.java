@@ -236,6 +236,26 @@ class SiteSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void sitesThatRequestOneAfterAnotherAreServedByThoseThatHaveFinished(long seed) {
+        SitedGroup sited = new SitedGroup(seed, 3, 1, 3).formed();
+        sited.group.origin().serve(30L * SitedGroup.CHUNK, SitedGroup.CHUNK, SitedGroup.UPLINK);
+        for (int first = 0; first < 3; first++) {
+            for (int step = 1; step <= 2; step++) {
+                String key = first + "/" + step;
+                for (int turn = 0; turn < 3; turn++) {
+                    int member = (first + turn * step) % 3;
+                    sited.group.want(member, key);
+                    sited.await(
+                            () -> sited.node(member).transfers().fetches().hasServed(key),
+                            Duration.ofSeconds(5),
+                            () -> member + " lacks " + key);
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     void aCacheHitStaysInsideEachSiteThatHasTheContent(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, 36, "banyan.bulk.keep = 10s").formed();
         List<List<Integer>> bySite =

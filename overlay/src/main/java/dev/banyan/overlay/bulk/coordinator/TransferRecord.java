@@ -378,10 +378,15 @@ final class TransferRecord {
         }
         Partner partner = partners.get(peer);
         if (partner == null || !isLinkedAsNeighbour(peer)) {
-            return plannedParents.containsKey(peer) && (isSource || !results.hasFile());
+            return plannedParents.containsKey(peer) && (isSource || !results.hasFile() || isAlsoChild(peer));
         }
         boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
         return partner.role == LinkRole.PARENT && !nothingToCarry;
+    }
+
+    /** Two members that are each other's parents share one link, and only one of them dials it. */
+    private boolean isAlsoChild(NodeId parent) {
+        return routing != null && routing.isChild(parent) && !lostUpstreams.contains(parent);
     }
 
     /** When there is something to do for it, or {@link TreeProtocol#NEVER}. */

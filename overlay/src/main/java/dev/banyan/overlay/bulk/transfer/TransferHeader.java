@@ -276,7 +276,8 @@ public record TransferHeader(
     /** Whether a member is the source, or receives the content without requesting it. */
     public boolean involves(NodeId member) {
         boolean isNamed = kind.distribution().namesRecipients() && recipients.include(member.name());
-        return isNamed || member.name().equals(source.name());
+        // A restarted node serves its downloads from its cache instead.
+        return isNamed || (isOpen() ? member.equals(source) : member.name().equals(source.name()));
     }
 
     /** Whether a member that takes part does so only as an extra relay: it is no recipient, and cannot become one. */
