@@ -3,8 +3,10 @@ package dev.banyan.overlay.fetch;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.OutputFiles;
 import dev.banyan.overlay.fetch.core.Fallback;
@@ -17,6 +19,7 @@ import dev.banyan.overlay.group.GroupContext;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Queue;
@@ -172,6 +175,37 @@ public final class FetchRequests {
     /** Content that this node or another member has cached, without contacting its origin. Fails if none has. */
     public CompletionStage<FetchedContent> cached(String key) {
         return submit(() -> resources.contentOfGroup(OriginFetch.requireKey(key), () -> inquire(key)));
+    }
+
+    /** Completes when the cache has an intact copy of the content. A missing or damaged one is replaced from the group, never from the origin. */
+    public CompletionStage<?> ensureCached(String key) {
+        return submit(() -> {
+            try {
+                openVerified(key).close();
+            } catch (StoreException e) {
+                if (inquire(OriginFetch.requireKey(key)) instanceof IncomingCopy copy) {
+                    copy.awaitCommit();
+                }
+            }
+            return key;
+        });
+    }
+
+    /** Opens an entry after reading all of it, and evicts it if it is damaged. Blocks. */
+    CachedFile openVerified(String key) throws StoreException {
+        CachedFile file = store().open(key, () -> fetches.evicted(key));
+        try {
+            file.verify();
+            return file;
+        } catch (StoreException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /** Returns the keys of the cached earlier versions of a download, newest first. Blocks. */
+    public List<String> basesOf(TransferHeader download) {
+        return resources.store().isEmpty() ? List.of() : fetches.basesOf(download);
     }
 
     /**

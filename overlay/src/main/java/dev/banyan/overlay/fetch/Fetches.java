@@ -45,7 +45,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -313,11 +312,8 @@ public final class Fetches implements FetchHandler {
                 new TransferKind.Fetched(fetch));
     }
 
-    /** Offers patches for a transfer that this node is about to announce. Blocks. */
-    private void offerPatches(TransferHeader header, long limitBitsPerSecond) {
-        if (!header.isWorthReusing()) {
-            return;
-        }
+    /** See {@link FetchRequests#basesOf}. */
+    List<String> basesOf(TransferHeader header) {
         DownloadHistory history = store().history();
         for (PendingFetch pending : pendingByName.values()) {
             // A client reads a manifest, and requests its layers, while the manifest is still being synced.
@@ -329,16 +325,19 @@ public final class Fetches implements FetchHandler {
                 }
             }
         }
-        patches.sharing(header, history.basesOf(FetchCore.keyOf(header), header.fileBytes()), limitBitsPerSecond);
+        return history.basesOf(FetchCore.keyOf(header), header.fileBytes());
     }
 
     /** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
     void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
-        Executor executor = header.isWorthReusing() ? resources.downloads() : Runnable::run;
+        if (!header.isWorthReusing()) {
+            announce.run();
+            return;
+        }
         try {
-            executor.execute(() -> {
+            resources.downloads().execute(() -> {
                 try {
-                    offerPatches(header, limitBitsPerSecond);
+                    patches.sharing(header, basesOf(header), limitBitsPerSecond);
                 } finally {
                     announce.run();
                 }

@@ -108,7 +108,8 @@ public final class Preloads {
                 return true;
             }
             try {
-                CachedFile file = openVerified(key);
+                // Damage that the transfer finds would fail the preload; found now, it only costs a download.
+                CachedFile file = fetches.requests().openVerified(key);
                 TransferHeader draft =
                         fetches.header(name, file.sizeBytes(), preload.recipients(), new OriginFetch(key, 1, true));
                 fetches.afterOffer(
@@ -119,18 +120,6 @@ public final class Preloads {
                     throw e;
                 }
             }
-        }
-    }
-
-    /** Damage that the transfer finds would fail the preload; found now, it only costs a download. */
-    private CachedFile openVerified(String key) throws StoreException {
-        CachedFile file = fetches.requests().store().open(key, () -> fetches.evicted(key));
-        try {
-            file.verify();
-            return file;
-        } catch (StoreException e) {
-            file.close();
-            throw e;
         }
     }
 

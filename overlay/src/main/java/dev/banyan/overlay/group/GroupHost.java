@@ -39,6 +39,11 @@ public record GroupHost(
         LongSupplier nanoClock,
         BooleanSupplier starved) {
 
+    /** Whether only this machine can dial the node. False for a node that only dials out, whose address says nothing. */
+    public boolean isOnLoopback() {
+        return self.isDialable() && dataAddress.matches("(127\\.[0-9.]+|localhost|\\[[0:]+1\\]):[0-9]+");
+    }
+
     /** This node as a member of the tree. */
     Member member() {
         Rank rank = Rank.of(settings.rootPreference(), settings.fanOut(), self.incarnation(), self);

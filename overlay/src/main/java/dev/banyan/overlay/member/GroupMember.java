@@ -240,7 +240,12 @@ public final class GroupMember implements Group {
                 new KnownMembers(),
                 announcer -> new Patches(
                         new Patches.Wiring(
-                                wiring, announcer, services.patches(), state.questions(), () -> sites.live()),
+                                wiring,
+                                announcer,
+                                services.patches(),
+                                state.questions(),
+                                () -> sites.live(),
+                                () -> fetches().requests()),
                         storage::directory,
                         services.fetch().store()),
                 state.actions(links));

@@ -3,7 +3,6 @@ package dev.banyan.overlay.patch;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.VersionedName;
-import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.release.store.Versions;
@@ -16,20 +15,23 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the versions that this node has received or downloaded, best first. Unreadable ones are omitted. Blocking; any thread. */
+/** Finds the versions that this node has sent, received or downloaded, best first. Unreadable ones are omitted. Blocking; any thread. */
 final class Bases {
     private static final Logger LOG = LoggerFactory.getLogger(Bases.class);
     private static final int VERSIONS_MAX = 6;
 
     private final Supplier<Optional<Path>> receiveDirectory;
     private final Optional<ContentCache> cache;
+    private final Optional<SentVersions> sent;
 
-    Bases(Supplier<Optional<Path>> receiveDirectory, Optional<ContentCache> cache) {
+    Bases(Supplier<Optional<Path>> receiveDirectory, Optional<ContentCache> cache, Optional<SentVersions> sent) {
         this.receiveDirectory = receiveDirectory;
         this.cache = cache;
+        this.sent = sent;
     }
 
     /** The versions of a name in the receive directory, followed by those of the names that differ only in a version. */
@@ -82,17 +84,20 @@ final class Bases {
 
     /** The cache entry of a key. It counts as used, so that the new version does not evict it. */
     Optional<Base> cached(String key) {
-        return cache.flatMap(store -> store.find(key)).map(entry -> new Base(key, false, Base.file(entry.path())));
+        return cache.flatMap(store -> store.find(key)).map(found -> entry(key));
     }
 
-    /** Whether a patch for a transfer could be of use here. */
-    boolean mayExist(TransferHeader header) {
-        return header.kind()
-                .cacheKey()
-                .map(key -> cache.filter(store -> !store.history()
-                                .basesOf(key, header.fileBytes())
-                                .isEmpty())
-                        .isPresent())
-                .orElseGet(() -> !received(header.fileName()).isEmpty());
+    /** The cache entry that a key has or will have. Does not block. */
+    Base entry(String key) {
+        return new Base(key, false, Base.file(cache.orElseThrow().path(key)));
+    }
+
+    List<Base> sent(String name) {
+        return sent.map(versions -> versions.of(name)).orElse(List.of());
+    }
+
+    /** The versions of a name that this node has received or sent. */
+    List<Base> named(String name) {
+        return Stream.concat(received(name).stream(), sent(name).stream()).toList();
     }
 }

@@ -52,16 +52,21 @@ final class HeardOffers {
         return decision;
     }
 
-    private CompletableFuture<Decision> decide(Offer offer) {
+    /** Returns why this member declines the patches of a transfer. */
+    Optional<String> objection(TransferId id, PatchPolicy.Source source) {
         TransferWiring transfers = wiring.transfers();
         Map<String, String> sites = wiring.sites().get();
         boolean crossesSites = !Objects.equals(
-                sites.get(offer.transfer().source()), sites.get(transfers.self().name()));
+                sites.get(id.source()), sites.get(transfers.self().name()));
         return policy.objection(
-                        transfers.nowNanos(),
-                        offer.source(),
-                        crossesSites,
-                        transfers.group().host().links().downLimitBitsPerSecond())
+                transfers.nowNanos(),
+                source,
+                crossesSites,
+                transfers.group().host().links().downLimitBitsPerSecond());
+    }
+
+    private CompletableFuture<Decision> decide(Offer offer) {
+        return objection(offer.transfer(), offer.source())
                 .map(reason -> CompletableFuture.completedFuture(Decision.against(reason)))
                 .orElseGet(() -> PatchResources.run(wiring.resources().finder, () -> choose(offer))
                         .exceptionally(failure -> Decision.against("the previous version is unreadable")));
@@ -70,23 +75,22 @@ final class HeardOffers {
     /** Blocks. */
     private Decision choose(Offer offer) {
         boolean isDownload = offer.name().isEmpty();
-        List<Base> received = isDownload ? List.of() : stored.received(offer.name());
+        List<Base> held = isDownload ? List.of() : stored.named(offer.name());
         if (isDownload
                 ? stored.cached(offer.target()).isPresent()
-                : received.stream()
-                        .anyMatch(base -> base.isNamesake() && base.id().equals(offer.target()))) {
+                : held.stream().anyMatch(base -> base.isNamesake() && base.id().equals(offer.target()))) {
             return Decision.against("the versions are nearly identical");
         }
         for (int index = 0; index < offer.choices().size(); index++) {
             String id = offer.choices().get(index).base();
             Optional<Base> base = isDownload
                     ? stored.cached(id)
-                    : received.stream().filter(one -> one.id().equals(id)).findFirst();
+                    : held.stream().filter(one -> one.id().equals(id)).findFirst();
             if (base.isPresent()) {
                 return new Decision(base, index, "");
             }
         }
         return Decision.against(
-                received.isEmpty() ? NO_BASE : "the previous version is modified, or the source does not have it");
+                held.isEmpty() ? NO_BASE : "the previous version is modified, or the source does not have it");
     }
 }

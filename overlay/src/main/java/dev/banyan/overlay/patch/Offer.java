@@ -66,16 +66,15 @@ record Offer(TransferId transfer, String name, String target, PatchPolicy.Source
         return choices.stream().map(Choice::key).toList();
     }
 
+    Offer with(List<Choice> others) {
+        return new Offer(transfer, name, target, source, others);
+    }
+
     /** Returns a copy in which the patch with this key is refused. */
     Offer refusing(String key, String reason) {
-        return new Offer(
-                transfer,
-                name,
-                target,
-                source,
-                choices.stream()
-                        .map(choice -> choice.key().equals(key) ? new Choice(choice.base(), key, reason) : choice)
-                        .toList());
+        return with(choices.stream()
+                .map(choice -> choice.key().equals(key) ? new Choice(choice.base(), key, reason) : choice)
+                .toList());
     }
 
     /** Returns why the patch with this key is refused. */

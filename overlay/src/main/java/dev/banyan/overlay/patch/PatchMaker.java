@@ -24,9 +24,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +47,7 @@ final class PatchMaker {
     /** One transfer of this node. */
     static final class Job {
         private final TransferHeader header;
-        private final List<Base> bases;
+
         private final Optional<SourceContent> content;
 
         /** Completes when this node has the whole new version. */
@@ -53,6 +56,7 @@ final class PatchMaker {
         private final Set<String> wanted = new HashSet<>();
 
         private Offer offer;
+        private List<Base> bases;
         private long limitBitsPerSecond;
         private int makingCount;
         private boolean repeats;
@@ -80,6 +84,9 @@ final class PatchMaker {
     /** This node's transfers of patches, by key. The coordinator bounds their number. */
     private final Map<String, TransferId> offered = new ConcurrentHashMap<>();
 
+    /** The keys of the bases that patches wait for, once for each patch. */
+    private final Queue<String> awaitedBases = new ConcurrentLinkedQueue<>();
+
     PatchMaker(Patches.Wiring wiring, Bases stored) {
         this.wiring = wiring;
         this.group = wiring.transfers().group();
@@ -99,7 +106,7 @@ final class PatchMaker {
     }
 
     private void send(Job job, Offer offer) {
-        if (isOver(job)) {
+        if (isOver(job) || offer.choices().isEmpty()) {
             return;
         }
         try {
@@ -122,17 +129,31 @@ final class PatchMaker {
         return job.over || group.ended().toCompletableFuture().isDone();
     }
 
-    /** Repeats an offer for a member that has missed it. Returns whether there is one. */
-    boolean repeat(TransferId id) {
+    /**
+     * Repeats an offer for a member that has heard none. Returns whether there is one.
+     *
+     * @param proposed the cache keys of that member's bases, which count if this node has none
+     */
+    boolean repeat(TransferId id, List<String> proposed) {
         Job job = jobs.get(id);
-        if (job != null && !job.repeats) {
+        if (job == null) {
+            return false;
+        }
+        if (job.bases.isEmpty()) {
+            job.bases = proposed.stream()
+                    .map(OriginFetch::requireKey)
+                    .map(stored::entry)
+                    .toList();
+            job.offer = job.offer.with(choices(job.header, job.bases));
+        }
+        if (!job.repeats) {
             job.repeats = true;
             group.later(GATHER, () -> {
                 job.repeats = false;
                 send(job, job.offer);
             });
         }
-        return job != null;
+        return !job.bases.isEmpty();
     }
 
     private void chosen(Job job, String member, int index) {
@@ -149,9 +170,11 @@ final class PatchMaker {
         if (job.makingCount++ == 0) {
             scheduleHeartbeat(job);
         }
-        var unused = job.complete
-                .thenCompose(ready ->
-                        PatchResources.run(wiring.resources().encoder, () -> encode(job, job.bases.get(index))))
+        Base base = job.bases.get(index);
+        CompletionStage<?> baseIsHere = job.header.isOpen() ? obtain(base.id()) : job.complete;
+        var unused = baseIsHere
+                .thenCompose(ready -> job.complete)
+                .thenCompose(ready -> PatchResources.run(wiring.resources().encoder, () -> encode(job, base)))
                 .whenComplete((patch, failure) -> {
                     if (failure != null) {
                         group.later(() -> failed(job, key, failure));
@@ -159,6 +182,16 @@ final class PatchMaker {
                         patch.ifPresent(wiring.transfers().factory()::abandon);
                     }
                 });
+    }
+
+    private CompletionStage<?> obtain(String base) {
+        awaitedBases.add(base);
+        return wiring.downloads().get().ensureCached(base).whenComplete((cached, failure) -> awaitedBases.remove(base));
+    }
+
+    /** Whether a patch of this node waits for the content with this cache key. */
+    boolean awaitsBase(String key) {
+        return awaitedBases.contains(key);
     }
 
     private void scheduleHeartbeat(Job job) {
@@ -176,11 +209,7 @@ final class PatchMaker {
         if (job.content.isPresent()) {
             return files.encode(base, job.content.get());
         }
-        SourceContent target = job.header
-                .kind()
-                .cacheKey()
-                .flatMap(stored::cached)
-                .orElseThrow(() -> new IOException("it was evicted from the cache"))
+        SourceContent target = stored.entry(job.header.kind().cacheKey().orElseThrow())
                 .opener()
                 .open();
         try {
@@ -282,8 +311,14 @@ final class PatchMaker {
         });
     }
 
-    /** Returns the key of the patch from a base. Any thread. */
-    static String keyOf(TransferHeader header, Base base) {
+    /** Names the patches from these bases. Any thread. */
+    static List<Offer.Choice> choices(TransferHeader header, List<Base> bases) {
+        return bases.stream()
+                .map(base -> new Offer.Choice(base.id(), keyOf(header, base), ""))
+                .toList();
+    }
+
+    private static String keyOf(TransferHeader header, Base base) {
         String target = isReusable(header) ? header.fileKey() : header.id().toString();
         return PatchHandler.KEY_PREFIX + Sha256.hex(header.source() + " " + target + " " + base.id());
     }

@@ -35,20 +35,16 @@ final class PatchOffers implements PatchHandler.Offers {
         this.maker = maker;
     }
 
-    private List<Base> sent(String name) {
-        return resources.sent.map(versions -> versions.of(name)).orElse(List.of());
-    }
-
     @Override
     public boolean hasSent(String name) {
-        return !sent(name).isEmpty();
+        return !stored.sent(name).isEmpty();
     }
 
     @Override
     public void sending(TransferHeader header, SourceContent content, long limitBitsPerSecond) {
         String name = header.fileName();
         fingerprint(header, content).ifPresent(target -> {
-            List<Base> bases = new ArrayList<>(sent(name));
+            List<Base> bases = new ArrayList<>(stored.sent(name));
             // Another node may have sent the last version.
             List<Base> received = received(name, target);
             bases.addAll(Math.min(bases.size(), Offer.BASES_MAX - 1), received);
@@ -109,7 +105,8 @@ final class PatchOffers implements PatchHandler.Offers {
         Map<String, Base> distinct = new LinkedHashMap<>();
         candidates.forEach(base -> distinct.putIfAbsent(base.id(), base));
         List<Base> bases = distinct.values().stream().limit(Offer.BASES_MAX).toList();
-        if (bases.isEmpty()) {
+        // The members may yet name bases of a download, which this node can obtain from them.
+        if (bases.isEmpty() && !subject.header().isOpen()) {
             return;
         }
         TransferHeader header = subject.header();
@@ -118,9 +115,7 @@ final class PatchOffers implements PatchHandler.Offers {
                 subject.name(),
                 subject.target(),
                 describeSelf(limitBitsPerSecond),
-                bases.stream()
-                        .map(base -> new Offer.Choice(base.id(), PatchMaker.keyOf(header, base), ""))
-                        .toList());
+                PatchMaker.choices(header, bases));
         PatchMaker.Job job = new PatchMaker.Job(header, offer, bases, subject.content(), limitBitsPerSecond);
         if (subject.content().isPresent() || stored.cached(subject.target()).isPresent()) {
             job.complete.complete(null);
@@ -130,9 +125,6 @@ final class PatchOffers implements PatchHandler.Offers {
 
     private PatchPolicy.Source describeSelf(long transferLimit) {
         GroupHost host = transfers.group().host();
-        // A node that only dials out has no address of its own.
-        boolean onLoopback =
-                host.self().isDialable() && host.dataAddress().matches("(127\\.[0-9.]+|localhost|\\[[0:]+1\\]):[0-9]+");
         long limit = LongStream.of(
                         transferLimit,
                         transfers.factory().sourceLimitBitsPerSecond(),
@@ -140,6 +132,6 @@ final class PatchOffers implements PatchHandler.Offers {
                 .filter(rate -> rate > 0)
                 .min()
                 .orElse(0);
-        return new PatchPolicy.Source(resources.mode == PatchMode.ALWAYS, onLoopback, limit);
+        return new PatchPolicy.Source(resources.mode == PatchMode.ALWAYS, host.isOnLoopback(), limit);
     }
 }

@@ -9,7 +9,6 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -17,20 +16,19 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /** The member's side: waits for the patch that it has chosen, and receives it into an unnamed file. On the group's event loop, except where noted. */
 final class PatchReceiver {
     static final String NO_OFFER = "the source offered no previous version";
+    private static final String AWAITED_BASE = "it is needed as a base";
 
     /** Without a heartbeat or a part of the patch. */
     private static final Duration SILENCE_MAX = Offer.HEARTBEAT.multipliedBy(4);
 
     private static final long UNREQUESTED_BYTES_MAX = 2 << 20;
-    private static final Duration REPEAT_TIMEOUT = Duration.ofSeconds(3);
+
     private static final Duration TICK = Duration.ofSeconds(1);
 
     /** A transfer of a patch to this node. */
@@ -59,22 +57,29 @@ final class PatchReceiver {
     private final GroupContext group;
     private final HeardOffers offers;
     private final Bases stored;
+    private final PatchMaker maker;
 
     /** By key. Like {@link #requests}, at most one for each running transfer. */
     private final Map<String, Arrival> arrivals = new HashMap<>();
 
     private final Set<Request> requests = new LinkedHashSet<>();
 
-    PatchReceiver(Patches.Wiring wiring, HeardOffers offers, Bases stored) {
+    PatchReceiver(Patches.Wiring wiring, HeardOffers offers, Bases stored, PatchMaker maker) {
         this.wiring = wiring;
         this.transfers = wiring.transfers();
         this.group = transfers.group();
         this.offers = offers;
         this.stored = stored;
+        this.maker = maker;
     }
 
     PatchSupplier supplier(TransferHeader header) {
-        return new Request(header);
+        return isAwaitedBase(header) ? PatchSupplier.none(AWAITED_BASE) : new Request(header);
+    }
+
+    /** Such content must not wait for a patch, because its source may be waiting for the patch of this node. */
+    private boolean isAwaitedBase(TransferHeader header) {
+        return header.kind().cacheKey().filter(maker::awaitsBase).isPresent();
     }
 
     /** Whether a patch may take disk space. A plan can also make this node relay one that it has not requested. */
@@ -129,34 +134,11 @@ final class PatchReceiver {
                 startNanos = transfers.nowNanos();
                 requests.add(this);
                 if (offers.of(header.id()).isEmpty()) {
-                    askForOffer();
+                    new OfferRequest(wiring, offers, header, this::decline).start(stored);
                 }
                 tick();
             });
             return Optional.empty();
-        }
-
-        private void askForOffer() {
-            var unused = PatchResources.run(wiring.resources().finder, () -> stored.mayExist(header))
-                    .thenCompose(hasBase ->
-                            hasBase ? askSource() : CompletableFuture.completedFuture(Optional.of(HeardOffers.NO_BASE)))
-                    .exceptionally(failure -> Optional.of(NO_OFFER))
-                    .thenAccept(refusal -> refusal.ifPresent(reason -> group.later(() -> decline(reason))));
-        }
-
-        /** Completes with a reason unless the source will repeat its offer. Any thread. */
-        private CompletionStage<Optional<String>> askSource() {
-            AtomicBoolean exists = new AtomicBoolean();
-            return wiring.queries()
-                    .poll(
-                            Patches.REPEAT,
-                            bytesMax -> header.id().toString().getBytes(StandardCharsets.UTF_8),
-                            REPEAT_TIMEOUT,
-                            Optional.of(header.source().name()),
-                            response -> exists.set(response.value()
-                                    .filter(value -> value.bytes().length > 0)
-                                    .isPresent()))
-                    .thenApply(over -> exists.get() ? Optional.<String>empty() : Optional.of(NO_OFFER));
         }
 
         private void tick() {
@@ -214,6 +196,8 @@ final class PatchReceiver {
                 listener.arrived(patch(base, file));
             } else if (arrival != null && arrival.failed) {
                 decline("it could not be stored");
+            } else if (arrival == null && isAwaitedBase(header)) {
+                decline(AWAITED_BASE);
             } else if (hasElapsed(
                     SILENCE_MAX, Math.max(startNanos, arrival == null ? heard.nanos() : arrival.progressNanos))) {
                 decline("it did not arrive");

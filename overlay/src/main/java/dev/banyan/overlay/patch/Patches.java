@@ -9,12 +9,13 @@ import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.digest.FieldReader;
+import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.PatchHandler;
 import dev.banyan.overlay.transfers.TransferWiring;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -28,7 +29,7 @@ public final class Patches implements PatchHandler {
     /** The query that carries an {@link Offer}. Earlier releases relay queries, so patches also reach the members behind them. */
     public static final String OFFER = QueryService.RESERVED + "patch-offer";
 
-    /** The query that asks a source to repeat its offer. */
+    /** The query that asks a source to repeat its offer. It has the transfer's ID and, for a download, the keys of the member's bases. */
     public static final String REPEAT = QueryService.RESERVED + "patch-repeat";
 
     private static final int MISSED_MAX = 512;
@@ -43,7 +44,8 @@ public final class Patches implements PatchHandler {
             Announcer announcer,
             PatchResources resources,
             QueryService queries,
-            Supplier<? extends Map<String, String>> sites) {}
+            Supplier<? extends Map<String, String>> sites,
+            Supplier<FetchRequests> downloads) {}
 
     private final Wiring wiring;
     private final PatchPolicy policy;
@@ -54,13 +56,13 @@ public final class Patches implements PatchHandler {
     private final Set<TransferId> missed = new LinkedHashSet<>();
 
     public Patches(Wiring wiring, Supplier<Optional<Path>> receiveDirectory, Optional<ContentCache> cache) {
-        Bases stored = new Bases(receiveDirectory, cache);
+        Bases stored = new Bases(receiveDirectory, cache, wiring.resources().sent);
         this.wiring = wiring;
         this.policy = new PatchPolicy(wiring.resources().mode);
         this.maker = new PatchMaker(wiring, stored);
         this.offers = new PatchOffers(wiring, stored, maker);
         this.heard = new HeardOffers(wiring, stored, policy);
-        this.receiver = new PatchReceiver(wiring, heard, stored);
+        this.receiver = new PatchReceiver(wiring, heard, stored, maker);
     }
 
     /** The source's side. Any thread. */
@@ -71,7 +73,7 @@ public final class Patches implements PatchHandler {
     /** Responds to {@link #OFFER}. Throws {@link IllegalArgumentException} if the query is malformed. */
     public CompletableFuture<byte[]> offered(byte[] query) {
         Offer offer = Offer.decode(query);
-        if (offer.transfer().source().equals(wiring.transfers().self().name())) {
+        if (offer.transfer().source().equals(wiring.transfers().self().name()) || maker.awaitsBase(offer.target())) {
             return CompletableFuture.completedFuture(new byte[0]);
         }
         return heard.add(offer).thenApply(decision -> {
@@ -82,7 +84,8 @@ public final class Patches implements PatchHandler {
 
     /** Responds to {@link #REPEAT}: with one byte if there is an offer. Throws {@link IllegalArgumentException} if the query is malformed. */
     public CompletableFuture<byte[]> repeat(byte[] query) {
-        boolean exists = maker.repeat(TransferId.parse(new String(query, StandardCharsets.UTF_8)));
+        FieldReader in = new FieldReader(query);
+        boolean exists = maker.repeat(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
         return CompletableFuture.completedFuture(new byte[exists ? 1 : 0]);
     }
 
@@ -108,7 +111,7 @@ public final class Patches implements PatchHandler {
         if (!header.isWorthReusing()) {
             return PatchSupplier.NONE;
         }
-        return heard.of(header.id()).isPresent() || missed.contains(header.id())
+        return heard.of(header.id()).isPresent() || missed.contains(header.id()) || header.isOpen()
                 ? receiver.supplier(header)
                 : PatchSupplier.none(PatchReceiver.NO_OFFER);
     }

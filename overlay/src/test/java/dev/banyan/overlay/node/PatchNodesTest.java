@@ -14,6 +14,7 @@ import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.patch.Builds;
@@ -121,7 +122,7 @@ class PatchNodesTest {
     void aRecipientOfOneBuildCanPatchTheNext() throws Exception {
         send("a", "relayed.jar", Builds.jar(1, BYTES), "b", "c");
 
-        assertPatched(send("b", "relayed.jar", Builds.jar(2, BYTES), "c"), 1, BYTES);
+        assertPatched(send("b", "relayed.jar", Builds.jar(2, BYTES), "a", "c"), 2, BYTES);
     }
 
     @Test
@@ -190,13 +191,60 @@ class PatchNodesTest {
         }
     }
 
+    @Test
+    void twoNodesThatSwapVersionsDoNotWaitForEachOther() throws Exception {
+        byte[] older = Builds.jar(1, BYTES + 200);
+        byte[] newer = Builds.jar(2, BYTES + 200);
+        try (WebServer registry = new WebServer()) {
+            pull("b", registry, older);
+            fetch("c", registry, "manifests", manifest(older));
+            pull("c", registry, newer);
+
+            pull("b", registry, newer);
+
+            assertPatched(
+                    party.at("b")
+                            .savings(transferOf("b", Sha256.of(newer)).id())
+                            .orElseThrow(),
+                    1,
+                    newer.length);
+        }
+    }
+
+    @Test
+    void aDownloaderWithoutAnIntactBaseObtainsItFromTheGroup() throws Exception {
+        int bytes = BYTES + 100;
+        try (WebServer registry = new WebServer()) {
+            pull("b", registry, Builds.jar(1, bytes));
+            for (int build = 2; build <= 3; build++) {
+                byte[] layer = Builds.jar(build, bytes);
+                pull("d", registry, layer);
+                pull("b", registry, layer);
+
+                assertPatched(
+                        party.at("b")
+                                .savings(transferOf("b", Sha256.of(layer)).id())
+                                .orElseThrow(),
+                        1,
+                        bytes);
+                Files.write(
+                        directory.resolve("state-d/content").resolve(StoredName.of(Sha256.of(layer))),
+                        new byte[layer.length]);
+            }
+        }
+    }
+
     private static InputStream open(String member, URI uri) throws IOException {
         return Await.result(party.at(member).fetch(uri, FetchOptions.defaults()), SOON).stream(0);
     }
 
-    private static void pull(String member, WebServer registry, byte[] layer) throws IOException {
+    private static byte[] manifest(byte[] layer) {
         String manifest = "{\"layers\": [{\"digest\": \"" + Sha256.of(layer) + "\", \"size\": " + layer.length + "}]}";
-        fetch(member, registry, "manifests", manifest.getBytes(StandardCharsets.UTF_8));
+        return manifest.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static void pull(String member, WebServer registry, byte[] layer) throws IOException {
+        fetch(member, registry, "manifests", manifest(layer));
         fetch(member, registry, "blobs", layer);
     }
 

@@ -288,6 +288,7 @@ class PackageDirectionTest {
                         "overlay.patch",
                         "overlay",
                         "overlay.bulk..",
+                        "overlay.fetch",
                         "overlay.fetch.cache",
                         "overlay.group",
                         "overlay.group.core",

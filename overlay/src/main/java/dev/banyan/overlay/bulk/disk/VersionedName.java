@@ -20,8 +20,8 @@ public final class VersionedName {
     /** A plain number counts only before an archive's extension, because it usually numbers unrelated parts. */
     private static final Pattern VERSION = Pattern.compile(
             "\\d++(?:\\.\\d++){1,8}(?![a-f0-9]{6})|(?<![a-z0-9])(?:"
-                    + "v\\d++(?:\\.\\d++){0,8}|\\d{4}-\\d\\d-\\d\\d|g?(?=[a-f]*+\\d)[0-9a-f]{7,}+"
-                    + "|[1-9]\\d*+(?=\\.(?:[jwe]ar|tgz|tar\\.gz|zip)$))(?![a-z0-9])",
+                    + "v\\d++(?:\\.\\d++){0,8}|\\d{4}-?\\d\\d-?\\d\\d(?:T[\\d:]++Z?)?|(?:g|(?=[a-f]*+\\d))[0-9a-f]{7,}+"
+                    + "|(?:b|build|r|rev)?[1-9]\\d*+(?=\\.(?:[jwe]ar|tgz|tar\\.gz|zip)$))(?![a-z0-9])",
             Pattern.CASE_INSENSITIVE);
 
     private static final Pattern QUALIFIED = Pattern.compile(

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -45,7 +46,7 @@ public final class DownloadHistory {
     private record Request(String family, String key) {}
 
     /** A layer of an image, or a file. */
-    private record Part(String key, long bytes, int position) {}
+    private record Part(String key, long bytes) {}
 
     private final ContentCache store;
     private final Path file;
@@ -141,7 +142,7 @@ public final class DownloadHistory {
     /** Returns the keys of the cached earlier versions of a layer or a file, newest first. */
     public synchronized List<String> basesOf(String key, long bytes) {
         for (Request request : requests()) {
-            List<Part> parts = request.key().equals(key) ? List.of(new Part(key, bytes, 0)) : layersOf(request);
+            List<Part> parts = request.key().equals(key) ? List.of(new Part(key, bytes)) : layersOf(request);
             for (Part part : parts) {
                 if (part.key().equals(key)) {
                     return family(request.family()).stream()
@@ -156,16 +157,29 @@ public final class DownloadHistory {
         return List.of();
     }
 
-    /** Chooses among the parts that the new version has dropped: the one in the same position, or else the one of the nearest size. */
+    /** Chooses among the parts that the new version has dropped: in order if it has added as many, or else by size. */
     private Optional<Part> counterpart(Part wanted, List<Part> parts, Request other) {
         List<Part> candidates = other.family().startsWith(IMAGE)
                 ? layersOf(other)
-                : List.of(new Part(other.key(), store.path(other.key()).toFile().length(), 0));
-        return candidates.stream()
-                .filter(part -> parts.stream().noneMatch(kept -> kept.key().equals(part.key())))
-                .filter(part -> part.bytes() >= wanted.bytes() / 2 && part.bytes() / 4 <= wanted.bytes())
-                .min(Comparator.comparingLong(
-                        part -> part.position() == wanted.position() ? -1 : Math.abs(part.bytes() - wanted.bytes())));
+                : List.of(new Part(other.key(), store.path(other.key()).toFile().length()));
+        List<Part> dropped = without(candidates, parts);
+        List<Part> added = without(parts, candidates);
+        if (!added.contains(wanted)) {
+            return Optional.empty();
+        }
+        Predicate<Part> isComparable = part -> part.bytes() >= wanted.bytes() / 2 && part.bytes() / 4 <= wanted.bytes();
+        Optional<Part> inOrder =
+                dropped.size() == added.size() ? Optional.of(dropped.get(added.indexOf(wanted))) : Optional.empty();
+        return inOrder.filter(isComparable)
+                .or(() -> dropped.stream()
+                        .filter(isComparable)
+                        .min(Comparator.comparingLong(part -> Math.abs(part.bytes() - wanted.bytes()))));
+    }
+
+    private static List<Part> without(List<Part> parts, List<Part> others) {
+        return parts.stream()
+                .filter(part -> others.stream().noneMatch(other -> other.key().equals(part.key())))
+                .toList();
     }
 
     private List<Part> layersOf(Request request) {
@@ -185,7 +199,7 @@ public final class DownloadHistory {
                 String digest = layer.path("digest").asText();
                 if (digest.matches("sha256:[0-9a-f]{64}")
                         && layer.path("size").asLong() >= TransferHeader.REUSE_BYTES_MIN / 2) {
-                    parts.add(new Part(digest, layer.path("size").asLong(), position));
+                    parts.add(new Part(digest, layer.path("size").asLong()));
                 }
             }
         } catch (IOException e) {

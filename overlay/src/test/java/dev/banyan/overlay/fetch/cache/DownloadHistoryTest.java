@@ -68,6 +68,15 @@ class DownloadHistoryTest {
     }
 
     @Test
+    void layersOfOneSizeKeepTheirOrderBehindANewSmallOne() throws IOException {
+        pull("shop", "lib1", "app1");
+        pull("shop", "", "lib2", "app2");
+
+        assertThat(basesOf("lib2")).containsExactly(put("lib1"));
+        assertThat(basesOf("app2")).containsExactly(put("app1"));
+    }
+
+    @Test
     void readsFormat1AndSkipsATruncatedLine() throws IOException {
         Files.writeString(
                 directory.resolve(".history"),
