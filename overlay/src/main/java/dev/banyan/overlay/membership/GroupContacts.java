@@ -36,6 +36,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
 
     private record MemberChanged(ClusterEvent.MemberEvent event) implements Command {}
 
+    private record Unreachable(Member member) implements Command {}
+
     private record AgesChanged() implements Command {}
 
     private record Settled() implements Command {}
@@ -110,6 +112,11 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         Cluster.get(context.getSystem())
                 .subscriptions()
                 .tell(Subscribe.create(changes, ClusterEvent.MemberEvent.class));
+        ActorRef<ClusterEvent.UnreachableMember> losses =
+                context.messageAdapter(ClusterEvent.UnreachableMember.class, event -> new Unreachable(event.member()));
+        Cluster.get(context.getSystem())
+                .subscriptions()
+                .tell(Subscribe.create(losses, ClusterEvent.UnreachableMember.class));
         if (!settled) {
             wiring.settle().ifPresent(settle -> timers.startSingleTimer(new Settled(), settle));
             timers.startTimerWithFixedDelay(new AskAgain(), ASK_EVERY);
@@ -126,6 +133,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         return newReceiveBuilder()
                 .onMessage(Listed.class, this::onListed)
                 .onMessage(MemberChanged.class, this::onMemberChanged)
+                .onMessage(Unreachable.class, this::onUnreachable)
                 .onMessage(AgesChanged.class, m -> onAgesChanged())
                 .onMessage(Settled.class, m -> onSettled())
                 .onMessage(AskAgain.class, m -> onAskAgain())
@@ -146,7 +154,9 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private Behavior<Command> onMemberChanged(MemberChanged changed) {
         members.happened(changed.event());
         String address = addressOf(changed.event().member());
-        if (!settled && search.tryAsk(address)) {
+        if (changed.event() instanceof ClusterEvent.MemberRemoved) {
+            search.lost(address);
+        } else if (!settled && search.tryAsk(address)) {
             ask(address);
         }
         if (!agesChanged) {
@@ -154,6 +164,11 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
             timers.startSingleTimer(new AgesChanged(), AGES_TOGETHER);
         }
         return this;
+    }
+
+    private Behavior<Command> onUnreachable(Unreachable lost) {
+        search.lost(addressOf(lost.member()));
+        return tell();
     }
 
     private Behavior<Command> onAgesChanged() {

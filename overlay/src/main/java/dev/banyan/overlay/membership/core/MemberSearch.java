@@ -81,6 +81,11 @@ public final class MemberSearch {
         }
     }
 
+    /** A node is unreachable or removed. If it was the only other member, no listing would ever supersede its answer. */
+    public void lost(String address) {
+        introduced.removeIf(member -> member.address().equals(address));
+    }
+
     /** Applies the receptionist's listing. Once a listing has named another node, listings supersede all answers. */
     public void listed(List<NodeId> members) {
         listed = members.stream().filter(member -> !member.equals(self)).toList();

@@ -88,4 +88,15 @@ class MemberSearchTest {
 
         assertThat(search.members()).hasSize(MemberSearch.INTRODUCED_MAX + 1);
     }
+
+    @Test
+    void forgetsAMemberThatFailsBeforeAnyListingNamesIt() {
+        NodeId self = new NodeId("b", 1, "host:2");
+        MemberSearch young = new MemberSearch(self);
+        young.answered(List.of(new NodeId("a", 1, "host:1")));
+
+        young.lost("host:1");
+
+        assertThat(young.members()).containsExactly(self);
+    }
 }
