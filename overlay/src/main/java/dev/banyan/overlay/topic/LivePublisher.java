@@ -56,6 +56,7 @@ final class LivePublisher<T> implements Publisher<T> {
     private boolean receiptWanted;
 
     private boolean timerRuns;
+    private Runnable cancelTimer = () -> {};
 
     /** The latest acknowledgement, while it is withheld because nobody can have received the messages. */
     private @Nullable Runnable withheld;
@@ -362,7 +363,15 @@ final class LivePublisher<T> implements Publisher<T> {
         receipts.add(new ReceiptLine.Waiting(outbox.number(), outbox.end(), deadline, receipt));
         if (!timerRuns) {
             timerRuns = true;
-            wiring.runtime().timer().after(timeout, this::late);
+            cancelTimer = wiring.runtime().timer().after(timeout, this::late);
+        }
+    }
+
+    /** The timer would keep a finished publisher in memory until the timeout. */
+    private void releaseTimer() {
+        if (timerRuns && over.isPresent() && receipts.isIdle()) {
+            timerRuns = false;
+            cancelTimer.run();
         }
     }
 
@@ -378,7 +387,9 @@ final class LivePublisher<T> implements Publisher<T> {
                                     : "; " + ALONE)));
             timerRuns = !receipts.isIdle();
             if (timerRuns) {
-                wiring.runtime().timer().after(Duration.ofNanos(receipts.nextDeadlineNanos() - now), this::late);
+                cancelTimer = wiring.runtime()
+                        .timer()
+                        .after(Duration.ofNanos(receipts.nextDeadlineNanos() - now), this::late);
             }
         }
     }
@@ -401,6 +412,7 @@ final class LivePublisher<T> implements Publisher<T> {
         if (contact == RecipientResolver.Contact.ESTABLISHED || !audience.isEmpty()) {
             withheld = null;
             acknowledgement.run();
+            releaseTimer();
         } else if (contact == RecipientResolver.Contact.MISSED || (over.isPresent() && receipts.isIdle())) {
             fail(
                     receipts.takeAll(),
@@ -427,6 +439,7 @@ final class LivePublisher<T> implements Publisher<T> {
     /** Once: whoever asks later still hears of what came first. */
     private void over(String why) {
         over = Optional.of(why);
+        releaseTimer();
         audience.ended("the publisher has stopped: " + why);
         awaitingEnd.forEach(Runnable::run);
         awaitingEnd.clear();
@@ -535,6 +548,7 @@ final class LivePublisher<T> implements Publisher<T> {
                 OverlayException refusal = refusal(withheld == null ? reason : reason + ", and " + ALONE);
 
                 fail(receipts.takeAll(), waiting -> refusal);
+                releaseTimer();
             }
         }
     }
