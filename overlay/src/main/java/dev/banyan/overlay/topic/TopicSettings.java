@@ -36,6 +36,9 @@ public record TopicSettings(
         int lostLimit,
         Duration retain,
         DurableSettings durable) {
+    /** The default of {@code banyan.admin.subscriber-limit}. */
+    public static final int HTTP_SUBSCRIBER_LIMIT = 1000;
+
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
     private static final int GIB = 1 << 30;

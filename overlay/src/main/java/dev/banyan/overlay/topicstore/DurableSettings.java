@@ -18,7 +18,7 @@ public record DurableSettings(
 
     /** Reads {@code banyan.topic}; errors name the full key. */
     public static DurableSettings from(Section topic, int messageBytesMax, Duration retain) {
-        List<String> patterns = topic.texts("durable");
+        List<String> patterns = topic.texts("durable", List.of());
         if (patterns.size() > PATTERNS_MAX) {
             throw topic.bad("durable", "must have at most " + PATTERNS_MAX + " patterns, had " + patterns.size());
         }

@@ -57,9 +57,8 @@ class ReleasedSettingsTest {
     @Test
     void everySettingThatIsShownIsExplained() {
         Config shown = ConfigFactory.parseResources("reference.conf").withOnlyPath("banyan");
-        // The 100 released settings must stay listed.
         assertThat(shown.entrySet())
-                .hasSizeBetween(50, 103)
+                .hasSizeBetween(50, 100)
                 .allSatisfy(entry -> assertThat(entry.getValue().origin().comments())
                         .as(ConfigUtil.splitPath(entry.getKey()).toString())
                         .isNotEmpty());

@@ -1,6 +1,6 @@
 package dev.banyan.server.admin;
 
-import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.List;
@@ -53,7 +53,7 @@ public record AdminSettings(
                 requestTimeout,
                 streamLimit,
                 readToken,
-                ConfigFactory.defaultReference().getInt("banyan.admin.subscriber-limit"),
+                TopicSettings.HTTP_SUBSCRIBER_LIMIT,
                 List.of());
     }
 
@@ -66,7 +66,7 @@ public record AdminSettings(
                 section.positiveDuration("request-timeout"),
                 section.intBetween(1, STREAM_LIMIT_MAX, "stream-limit"),
                 ReadTokenFile.read(section, "read-token-file"),
-                section.intBetween(1, 100_000, "subscriber-limit"),
+                section.intBetween(1, 100_000, "subscriber-limit", TopicSettings.HTTP_SUBSCRIBER_LIMIT),
                 TopicTokensFile.read(section, "topic-tokens-file"));
     }
 

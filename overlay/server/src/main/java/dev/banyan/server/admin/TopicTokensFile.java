@@ -32,7 +32,7 @@ final class TopicTokensFile {
      * @throws ConfigException if the file is unreadable or invalid
      */
     static List<TopicToken> read(Section section, String key) {
-        Optional<Path> file = section.optionalPath(key);
+        Optional<Path> file = section.has(key) ? section.optionalPath(key) : Optional.empty();
         if (file.isEmpty()) {
             return List.of();
         }

@@ -13,6 +13,7 @@ import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.hook.HookProgram;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.KnownKeys;
 import dev.banyan.tree.config.Names;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * ConfigException} that names the file, line, key and value where known, and the allowed values.
  */
 public final class NodeConfig {
+
     private static final String ROOT = "banyan";
     /** What only simulations read; nodes take it since the released version listed it. */
     private static final Map<String, Object> SIMULATED =
@@ -137,7 +139,7 @@ public final class NodeConfig {
     private static synchronized Config placeholders() {
         if (placeholders == null) {
             Map<String, Object> keys = new TreeMap<>(SIMULATED);
-            advancedDefaults().keySet().forEach(key -> keys.put(key, ""));
+            advancedDefaults().forEach((key, value) -> keys.put(key, value instanceof List ? List.of() : ""));
             placeholders = ConfigFactory.parseMap(keys);
         }
         return placeholders;
@@ -152,6 +154,8 @@ public final class NodeConfig {
         new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
         // Read by the standalone node, which the library does not know.
         defaults.put(ROOT + ".mirror.pushed-names", List.of());
+        defaults.put(ROOT + ".admin.subscriber-limit", TopicSettings.HTTP_SUBSCRIBER_LIMIT);
+        defaults.put(ROOT + ".admin.topic-tokens-file", "");
         return defaults;
     }
 

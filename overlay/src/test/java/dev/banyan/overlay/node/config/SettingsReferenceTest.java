@@ -185,6 +185,6 @@ class SettingsReferenceTest {
         if (value instanceof Boolean flag) {
             return flag ? "on" : "off";
         }
-        return value.toString();
+        return value.equals("") ? "\"\"" : value.toString();
     }
 }
