@@ -36,7 +36,7 @@ public record RebuiltReport(
             @Nullable Double patchCopiesIntoSite) {}
 
     /**
-     * What the source reported.
+     * The source's report.
      *
      * @param bytes the size of the patch; 0 if it made none
      */

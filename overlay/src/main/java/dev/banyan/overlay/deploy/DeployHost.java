@@ -45,6 +45,6 @@ public interface DeployHost {
     /** Creates an unnamed temporary file. */
     FileChannel temporaryFile(String name);
 
-    /** What this member saved when it last received a transfer of this name; empty if it remembers none. */
+    /** This member's savings in the last transfer of this name; empty if none is listed. */
     Optional<SavedBytes> saved(String transferName);
 }

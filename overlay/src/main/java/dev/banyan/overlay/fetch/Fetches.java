@@ -7,14 +7,12 @@ import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
-import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.DownloadHistory;
@@ -30,7 +28,6 @@ import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.FetchHandler;
 import dev.banyan.overlay.transfers.PatchHandler;
-import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -295,21 +292,9 @@ public final class Fetches implements FetchHandler {
 
     /** The header of a new transfer of this node. Any thread. */
     TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
-        SendSettings settings = wiring.settings();
-        int stripes = settings.stripesForSome(bytes, settings.stripes());
         // Segments overlap in time, so they keep the links busy with larger chunks.
-        long pipelinedBytes = CacheKeys.isSegment(fetch.key()) ? bytes * Segments.WINDOW : bytes;
-        int chunkBytes = TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(pipelinedBytes, stripes));
-        return new TransferHeader(
-                wiring.nextId(),
-                wiring.self(),
-                name,
-                bytes,
-                FileMetadata.UNKNOWN,
-                chunkBytes,
-                stripes,
-                recipients,
-                new TransferKind.Fetched(fetch));
+        return wiring.downloadHeader(
+                name, bytes, CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1, recipients, fetch);
     }
 
     /** See {@link FetchRequests#basesOf}. */

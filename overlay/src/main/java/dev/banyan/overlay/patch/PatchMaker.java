@@ -2,12 +2,10 @@ package dev.banyan.overlay.patch;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.group.GroupContext;
@@ -15,7 +13,6 @@ import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.transfers.GroupTransfers;
 import dev.banyan.overlay.transfers.OutgoingTransfer;
 import dev.banyan.overlay.transfers.PatchHandler;
-import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
 import java.time.Duration;
@@ -240,19 +237,13 @@ final class PatchMaker {
 
     private void announce(Job job, String key, SourceContent patch) {
         TransferWiring transfers = wiring.transfers();
-        SendSettings settings = transfers.settings();
         long bytes = patch.sizeBytes();
-        int stripes = settings.stripesForSome(bytes, settings.stripes());
-        TransferHeader header = new TransferHeader(
-                transfers.nextId(),
-                transfers.self(),
+        TransferHeader header = transfers.downloadHeader(
                 "patch for " + UntrustedText.abbreviate(job.header.fileName(), NAME_CHARS_MAX),
                 bytes,
-                FileMetadata.UNKNOWN,
-                TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes, stripes)),
-                stripes,
+                1,
                 RecipientSet.ALL,
-                new TransferKind.Fetched(new OriginFetch(key, group.core().nextGrant(key))));
+                new OriginFetch(key, group.core().nextGrant(key)));
         LOG.info(
                 "made a patch of {} bytes for the {} bytes of {}",
                 bytes,

@@ -15,7 +15,7 @@ final class PatchPolicy {
     private static final long RATE_VALID_NANOS = Duration.ofDays(1).toNanos();
 
     /**
-     * What the source tells of itself.
+     * The source's mode and link conditions.
      *
      * @param always whether its {@code banyan.bulk.patch} is {@code always}
      * @param onLoopback whether it is reachable only from its own machine

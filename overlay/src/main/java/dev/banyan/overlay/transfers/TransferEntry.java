@@ -148,7 +148,7 @@ record TransferEntry(
                 .orElse(List.of());
     }
 
-    /** What this node has saved; empty on the source, and if the transfer has no content. */
+    /** This node's savings; empty on the source, and if the transfer has no content. */
     Optional<SavedBytes> saved() {
         return source || !hasContent(header)
                 ? Optional.empty()

@@ -121,12 +121,12 @@ public final class TransferHistory {
         return Optional.ofNullable(entries.get(id)).map(TransferEntry::savings);
     }
 
-    /** What this node has saved as a recipient. */
+    /** This node's savings as a recipient. */
     synchronized Optional<SavedBytes> saved(TransferId id) {
         return Optional.ofNullable(entries.get(id)).flatMap(TransferEntry::saved);
     }
 
-    /** What this node saved when it last received this name; empty if no such transfer is listed. */
+    /** This node's savings in the last transfer of this name; empty if no such transfer is listed. */
     public synchronized Optional<SavedBytes> lastSaved(String fileName) {
         return entries.values().stream()
                 .filter(entry -> entry.header().fileName().equals(fileName)

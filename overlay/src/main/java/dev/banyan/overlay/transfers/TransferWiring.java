@@ -1,7 +1,12 @@
 package dev.banyan.overlay.transfers;
 
 import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.signing.SourcePolicy;
 import dev.banyan.tree.protocol.NodeId;
@@ -33,6 +38,28 @@ public record TransferWiring(
     /** The ID for a new transfer of this node. */
     public TransferId nextId() {
         return new TransferId(self().name(), self().incarnation(), numbers.incrementAndGet());
+    }
+
+    /**
+     * Returns the header of a new shared download or patch of this node.
+     *
+     * @param concurrentCount the number of such transfers that overlap in time; at least 1
+     */
+    public TransferHeader downloadHeader(
+            String name, long bytes, int concurrentCount, RecipientSet recipients, OriginFetch fetch) {
+        int stripes = settings.stripesForSome(bytes, settings.stripes());
+        int chunkBytes =
+                TransferHeader.chunkBytesFor(bytes, settings.preferredChunkBytes(bytes * concurrentCount, stripes));
+        return new TransferHeader(
+                nextId(),
+                self(),
+                name,
+                bytes,
+                FileMetadata.UNKNOWN,
+                chunkBytes,
+                stripes,
+                recipients,
+                new TransferKind.Fetched(fetch));
     }
 
     /** Passes a call to the transfer coordinator. On the group's event loop. */

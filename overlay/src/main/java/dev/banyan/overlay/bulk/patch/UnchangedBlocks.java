@@ -13,7 +13,7 @@ final class UnchangedBlocks {
     private final BitReader target;
     private final long baseBits;
 
-    /** What the latest block that was found adds to its position in the target. */
+    /** The offset of the last matched block from its position in the target. */
     private long displacement;
 
     private boolean foundPrevious;
