@@ -97,7 +97,8 @@ public final class InitCommand implements Runnable {
         }
         console.print("add machines with:");
         console.print("  " + NodeSetup.command() + " token create" + setup.nodeOption());
-        console.note("back up " + issuer.path() + " and keep the copy secret: it contains the CA's key");
+        console.note("back up the issuer, because the CA's key in " + issuer.path() + " cannot be recreated:");
+        console.note("  " + NodeSetup.command() + " ca backup FILE" + setup.nodeOption());
     }
 
     private static String setting(Duration duration) {

@@ -385,6 +385,11 @@ final class NodeSetup {
         console.print("  address:  " + link.advertised(link.port()));
         console.print("  config:   " + file);
         console.print("  received: " + config.getString("banyan.bulk.receive-directory"));
+        printStart(console, file);
+    }
+
+    /** Prints how to start the node of a configuration file. */
+    static void printStart(Console console, Path file) {
         console.print("start the node with:");
         boolean isService = file.equals(Path.of("/etc/banyan/node.conf"))
                 && Files.isDirectory(Path.of("/run/systemd/system"))

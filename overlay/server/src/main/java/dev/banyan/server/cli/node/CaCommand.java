@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.node;
 
+import dev.banyan.server.cli.identity.RestoreCommand;
+import dev.banyan.server.cli.identity.BackupCommand;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.security.SecuritySettings;
@@ -31,7 +33,7 @@ import picocli.CommandLine.Parameters;
             "Nodes authenticate each other with mutual TLS. Run 'init' once for the cluster, then"
                     + " 'issue' for each node. These commands do not need a running node. For a new cluster, 'banyan init' is simpler."
         },
-        subcommands = {AdoptCommand.class, EndorseCommand.class},
+        subcommands = {AdoptCommand.class, EndorseCommand.class, BackupCommand.class, RestoreCommand.class},
         footer = {"banyan ca init --cluster shop", "banyan ca issue web-1"})
 public final class CaCommand {
     private static final String DIRECTORY = "ca";

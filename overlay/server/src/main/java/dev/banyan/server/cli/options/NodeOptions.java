@@ -49,6 +49,19 @@ public final class NodeOptions {
                 : Path.of(System.getProperty("banyan.home", ""), "conf", "node.conf");
     }
 
+    /** The selected configuration file. */
+    public Path file() {
+        return config;
+    }
+
+    /** Selects the installation's file in place of an example node, and returns the selected file, which need not exist. */
+    public Path fileToSetUp() {
+        if (config.equals(Path.of("conf/node-1.conf"))) {
+            config = installed();
+        }
+        return config.toAbsolutePath().normalize();
+    }
+
     /** Returns the node's state directory, without validating other settings. */
     public Path stateDirectory() {
         String directory = (overrides.isEmpty()

@@ -1,0 +1,71 @@
+package dev.banyan.server.cli.identity;
+
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.Console;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Parameters;
+import java.nio.file.Files;
+import dev.banyan.overlay.security.SecretFiles;
+import java.nio.file.Path;
+import java.io.IOException;
+import dev.banyan.overlay.durable.AtomicFile;
+import java.util.regex.Pattern;
+import java.nio.file.LinkOption;
+import dev.banyan.server.issuer.IssuerBackup;
+import java.nio.file.FileSystemException;
+import picocli.CommandLine.Command;
+
+/** {@code banyan ca backup}: saves the issuer to one file. */
+@Command(
+        name = "backup",
+        description = {
+            "Back up the issuer to one file.",
+            "Saves the CA, tokens, enrolled names, revocations, deployments, and the node's identity and configuration. The node can keep running. Anyone who has the file can issue certificates, so encrypt it."
+        },
+        footer = {"banyan ca backup issuer.backup", "banyan ca backup - | gpg --symmetric --output issuer.gpg"})
+public final class BackupCommand implements Runnable {
+    private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
+
+    private final Console console;
+
+    @Parameters(paramLabel = "FILE", description = "The file to write or replace, or '-' for stdout.")
+    private Path file = Path.of("");
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    BackupCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        try {
+            write(IssuerBackup.take(node.file(), node.stateDirectory()).text());
+            if (INCLUDE.matcher(Files.readString(node.file())).find()) {
+                console.error("warning: the backup lacks the files that " + node.file() + " includes; save them too");
+            }
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot back up the issuer: " + describe(e), e);
+        }
+    }
+
+    private void write(String text) throws IOException {
+        if (file.toString().equals("-")) {
+            console.print(text.strip());
+            if (console.outFailed()) {
+                throw new IOException("cannot write to stdout");
+            }
+        } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException(file + " is not a regular file; name one, or '-' for stdout");
+        } else {
+            AtomicFile.at(file).withPermissions("rw-------").write(text);
+            console.print("backed up the issuer to " + file + "; keep it secret: it contains the CA's key");
+        }
+    }
+
+    static String describe(IOException e) {
+        return e instanceof FileSystemException failure && failure.getReason() == null ? failure.getFile() + ": " + SecretFiles.reason(e) : String.valueOf(e.getMessage());
+    }
+}

@@ -1,0 +1,134 @@
+package dev.banyan.server.cli.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.BeforeEach;
+import java.nio.file.Files;
+import dev.banyan.server.issuer.IssuerDirectory;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Path;
+import java.io.IOException;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.server.issuer.TokenEntry;
+import org.junit.jupiter.api.Test;
+import java.nio.file.attribute.PosixFilePermissions;
+
+class IssuerBackupTest {
+    @TempDir
+    Path root;
+
+    private TokenCluster cluster;
+    private Path backup;
+
+    @BeforeEach
+    void backUp() {
+        cluster = new TokenCluster(root);
+        backup = root.resolve("issuer.backup");
+        init("issuer");
+        cluster.token();
+        cluster.at("issuer", "ca", "backup", backup.toString()).succeeds();
+    }
+
+    private void init(String directory) {
+        TokenCluster.run("init", "--name", "issuer", "--address", "127.0.0.1", "--directory", cluster.directory(directory).toString()).succeeds();
+    }
+
+    private Path state(String name) {
+        return cluster.directory(name).resolve("state");
+    }
+
+    private void configure(String name, String more) throws IOException {
+        Files.createDirectories(state(name));
+        Files.writeString(cluster.config(name), "banyan.state-directory = \"" + state(name) + "\"\n" + more);
+    }
+
+    private TokenCluster.Run restore(String name) {
+        return cluster.at(name, "ca", "restore", backup.toString());
+    }
+
+    @Test
+    void restoresALostMachineFromAPrivateFile() throws IOException {
+        String config = Files.readString(cluster.config("issuer"));
+        List<TokenEntry> tokens = IssuerDirectory.in(state("issuer")).tokens();
+        RecursiveDelete.delete(cluster.directory("issuer"));
+
+        assertThat(restore("issuer").succeeds().err()).contains("these tokens are valid", tokens.get(0).id());
+
+        assertThat(cluster.config("issuer")).hasContent(config);
+        assertThat(IssuerDirectory.in(state("issuer")).tokens()).isEqualTo(tokens);
+        assertThat(Files.getPosixFilePermissions(backup)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    }
+
+    @Test
+    void adaptsTheConfigurationToAnotherStateDirectory() throws IOException {
+        configure("new", "");
+        restore("new").succeeds();
+        assertThat(cluster.settings("new").config().getString("banyan.security.key")).isEqualTo(cluster.identity("new").files().key().toString());
+    }
+
+    @Test
+    void keepsAReadOnlyConfigurationAndAcceptsTheOutputOfATerminal() throws IOException {
+        Files.writeString(backup, cluster.at("issuer", "ca", "backup", "-").succeeds().out().replace("\n", "\r\n"));
+        configure("new", "");
+        Files.setPosixFilePermissions(cluster.config("new"), PosixFilePermissions.fromString("r--r--r--"));
+
+        assertThat(restore("new").succeeds().out()).contains("(unchanged)");
+        assertThat(cluster.identity("new").certificate()).isEqualTo(cluster.identity("issuer").certificate());
+    }
+
+    @Test
+    void omitsTheTokensOnRequest() throws IOException {
+        configure("new", "");
+        cluster.at("new", "ca", "restore", "--without-tokens", backup.toString()).succeeds();
+        assertThat(IssuerDirectory.in(state("new")).tokens()).isEmpty();
+    }
+
+    @Test
+    void replacesNeitherANewerIssuerNorAnotherOne() throws IOException {
+        cluster.token();
+        restore("issuer").fails("is never replaced");
+        assertThat(IssuerDirectory.in(state("issuer")).tokens()).hasSize(2);
+        init("other");
+        restore("other").fails("is never replaced");
+    }
+
+    @Test
+    void refusesTheConfigurationOfAnotherNode() throws IOException {
+        configure("new", "banyan.name = web-1");
+        restore("new").fails("sets banyan.name to web-1");
+    }
+
+    @Test
+    void finishesAnInterruptedRestore() throws IOException {
+        configure("new", "");
+        restore("new").succeeds();
+        Path staging = Files.createDirectory(state("new").resolve("restore.new"));
+        Files.move(cluster.identity("new").path(), staging.resolve("identity"));
+
+        restore("new").succeeds();
+
+        assertThat(cluster.identity("new").exists()).isTrue();
+        assertThat(staging).doesNotExist();
+    }
+
+    @Test
+    void writesNothingFromAnUnusableBackup() throws IOException {
+        configure("new", "");
+        String text = Files.readString(backup);
+        Files.writeString(backup, text.substring(0, text.length() - 9));
+        restore("new").fails("truncated or damaged");
+        Files.writeString(backup, text.replace("backup 1", "backup 2"));
+        restore("new").fails("newer format 2");
+        Files.writeString(backup, "");
+        restore("new").fails("not a file of");
+        assertThat(state("new")).isEmptyDirectory();
+    }
+
+    @Test
+    void keepsTheLastBackupIfTheIssuerIsDamaged() throws IOException {
+        String text = Files.readString(backup);
+        Files.writeString(state("issuer").resolve("issuer/ca.key"), "");
+        cluster.at("issuer", "ca", "backup", backup.toString()).fails("ca.key");
+        assertThat(backup).hasContent(text);
+    }
+}
