@@ -70,7 +70,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>packages | ${banyan.excluded.tests}</excludedGroups>
+              <excludedGroups>packages | systemd | kubernetes | ${banyan.excluded.tests}</excludedGroups>
             </configuration>
           </execution>
           <!-- Once the packages are made. -->
@@ -81,7 +81,7 @@
             </goals>
             <phase>${banyan.package-tests.phase}</phase>
             <configuration>
-              <groups>packages</groups>
+              <groups>packages | systemd | kubernetes</groups>
             </configuration>
           </execution>
         </executions>
