@@ -234,6 +234,7 @@
                     <data>
                       <type>template</type>
                       <paths>
+                        <path>/etc/banyan</path>
                         <path>/var/cache/banyan</path>
                       </paths>
                     </data>
@@ -244,8 +245,7 @@
                         <path>${banyan.root}/conf/lan.conf</path>
                         <path>${banyan.root}/conf/wan.conf</path>
                       </paths>
-                      <dst>/etc/banyan</dst>
-                      <conffile>true</conffile>
+                      <dst>/usr/share/banyan/defaults</dst>
                     </data>
                     <data>
                       <type>files</type>

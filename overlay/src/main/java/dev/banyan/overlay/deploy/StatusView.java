@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.text.ProgramOutput;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
@@ -153,7 +154,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 .map(first -> first.member() + ": " + first.detail()
                         + (first.output().isEmpty()
                                 ? ""
-                                : ": " + first.output().get(first.output().size() - 1)))
+                                : ": " + ProgramOutput.inOneLine(first.output())))
                 .orElse("");
         return switch (generation.phase()) {
             case UNREACHABLE ->

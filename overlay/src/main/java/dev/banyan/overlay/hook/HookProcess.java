@@ -74,6 +74,8 @@ final class HookProcess {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().putAll(environment);
         builder.environment().remove("BANYAN_JOIN_TOKEN");
+        // systemd would take the notifications of a hook for those of the node.
+        builder.environment().remove("NOTIFY_SOCKET");
         Process process;
         try {
             process = builder.start();

@@ -440,6 +440,7 @@ class PackageDirectionTest {
                         "server.cli.transfer",
                         "server.mirror"),
                 Part.of("server.admin.console"),
+            Part.of("server.service", "overlay", "overlay.security"),
                 Part.of("server.admin.json", "overlay", "overlay.status"),
                 Part.of(
                         "server.admin",
@@ -511,6 +512,7 @@ class PackageDirectionTest {
                 Part.of("server.ca", "overlay.records..", "overlay.security", "tree.config"),
                 Part.of(
                         "server.issuer",
+                    "server.service", "overlay.bulk.disk", "overlay.node.control",
                         "overlay",
                         "overlay.enrol",
                         "overlay.group",
@@ -533,6 +535,7 @@ class PackageDirectionTest {
                         "tree.."),
                 Part.of(
                         "server.doctor",
+                    "server.service",
                         "overlay..",
                         "overlay.text",
                         "server.admin",
@@ -546,6 +549,7 @@ class PackageDirectionTest {
                 Part.of("server.cli.help", "server.cli", "server.cli.text"),
                 Part.of(
                         "server.cli.client",
+                    "server.service",
                         "server.cli",
                         "server.admin.json",
                         "overlay",
@@ -578,6 +582,7 @@ class PackageDirectionTest {
                         "overlay.status"),
                 Part.of(
                         "server.cli.identity",
+                    "server.service",
                         "server.cli",
                         "server.cli.text",
                         "server.cli.client",
@@ -599,6 +604,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "server.cli.node",
+                    "server.service",
                         "server.cli.identity",
                         "server.cli",
                         "server.cli.help",
@@ -616,6 +622,7 @@ class PackageDirectionTest {
                         "overlay.status"),
                 Part.of(
                         "server.cli.deploy",
+                    "overlay.text",
                         "server.cli.transfer",
                         "server.cli",
                         "server.cli.text",
@@ -626,6 +633,7 @@ class PackageDirectionTest {
                         "overlay.release.core"),
                 Part.of(
                         "server.cli.transfer",
+                    "server.service", "overlay.text",
                         "server.cli.deploy",
                         "server.cli",
                         "server.cli.text",

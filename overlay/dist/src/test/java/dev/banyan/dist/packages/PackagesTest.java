@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("packages")
 class PackagesTest {
     private static final String VERSION = BuildVersion.get();
+    private static final String DEFAULTS = "/usr/share/banyan/defaults/";
     private static final Pattern EXEC_START =
             Pattern.compile("^ExecStart=(\\S+) node --config (\\S+)$", Pattern.MULTILINE);
     private static final Pattern COMMENTED_SETTING = Pattern.compile("(?m)^  # (?=[a-z-]+ [{=])");
@@ -75,8 +76,10 @@ class PackagesTest {
     void whatOperatorsEditSurvivesUpgrades() throws IOException {
         PackageContent control = PackageContent.of(PackageContent.debian(), "control");
 
-        assertThat(control.get("/conffiles").text().lines())
-                .containsExactlyInAnyOrder("/etc/banyan/lan.conf", "/etc/banyan/node.conf", "/etc/banyan/wan.conf");
+        assertThat(PackageContent.of(PackageContent.debian(), "data").items().keySet())
+                .as("dpkg neither replaces the configuration nor asks about it")
+                .noneMatch(path -> path.startsWith("/etc/banyan/"))
+                .contains("/etc/banyan", DEFAULTS + "lan.conf", DEFAULTS + "node.conf", DEFAULTS + "wan.conf");
         for (String script : List.of("postinst", "prerm", "postrm")) {
             assertThat(control.get("/" + script).permissions()).as(script).isEqualTo("755");
         }
@@ -93,7 +96,7 @@ class PackagesTest {
                 .results()
                 .findFirst()
                 .orElseThrow();
-        assertThat(data.items()).containsKeys(start.group(1), start.group(2));
+        assertThat(data.items()).containsKeys(start.group(1), start.group(2).replace("/etc/banyan/", DEFAULTS));
     }
 
     @Test
@@ -118,7 +121,7 @@ class PackagesTest {
 
     private static String installedConfiguration() throws IOException {
         return PackageContent.of(PackageContent.debian(), "data")
-                .get("/etc/banyan/node.conf")
+                .get(DEFAULTS + "node.conf")
                 .text();
     }
 

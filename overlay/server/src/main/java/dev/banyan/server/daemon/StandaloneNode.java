@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import java.util.concurrent.CompletionException;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -241,6 +242,21 @@ public final class StandaloneNode implements AutoCloseable {
             LOG.info("child {} detached ({})", e.child(), e.reason());
         } else if (event instanceof OverlayEvent.ChildSuspected e) {
             LOG.info(e.suspected() ? "child {} is unresponsive" : "child {} recovered", e.child());
+        }
+    }
+
+    /** Returns why the node fails its health check, with the details that the public check omits; empty if it passes. Blocks. */
+    public Optional<String> obstacle() {
+        try {
+            return backend.health()
+                    .thenCombine(node.cluster(), (health, cluster) -> health.ok()
+                            ? Optional.<String>empty()
+                            : Optional.of(String.join("; ", health.problems()) + (cluster.detail().isEmpty() ? "" : "; " + cluster.detail())))
+                    .toCompletableFuture()
+                    .orTimeout(adminSettings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException | OverlayException e) {
+            return Optional.of("it does not respond: " + e.getMessage());
         }
     }
 

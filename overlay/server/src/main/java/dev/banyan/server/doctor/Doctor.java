@@ -93,7 +93,8 @@ public final class Doctor {
         openFiles(settings, running);
         boolean free = running.isEmpty() && hosts && ports(settings, admin);
         running.ifPresent(this::node);
-        findings.addAll(IssuerCheck.run(settings, running));
+        running.map(NodeStatus::deployments).map(DeploymentCheck::run).ifPresent(findings::addAll);
+        findings.addAll(IssuerCheck.run(banyan, settings, running));
         running.filter(status -> !isEdge)
                 .flatMap(status ->
                         CoreDirectory.advice(status.membership().members().size()))

@@ -1,5 +1,6 @@
 package dev.banyan.server.doctor;
 
+import dev.banyan.overlay.enrol.EnrolResponse;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.enrol.EnrolException;
@@ -61,7 +62,7 @@ final class IssuerCheck {
                 : IdentityDirectory.in(settings.stateDirectory().get()).issuer();
     }
 
-    static List<Finding> run(NodeSettings settings, Optional<NodeStatus> running) {
+    static List<Finding> run(Section banyan, NodeSettings settings, Optional<NodeStatus> running) {
         List<Finding> findings = new ArrayList<>();
         running.map(NodeStatus::certificate)
                 .map(NodeStatus.Certificate::renewal)
@@ -72,6 +73,9 @@ final class IssuerCheck {
                         "the certificate has been due for renewal since " + renewal.due() + ": " + renewal.problem())));
         try {
             Optional<IssuerLocation> issuer = issuer(settings);
+            if (issuer.isPresent() && hasTokenOfAnother(banyan, issuer.get())) {
+                findings.add(foreignIdentity("its join token is from another issuer", running));
+            }
             if (issuer.isPresent() && findings.isEmpty()) {
                 Path certificate = settings.security()
                         .credentials()
@@ -93,11 +97,27 @@ final class IssuerCheck {
                 }
             }
         } catch (EnrolException e) {
-            findings.add(new Finding(
-                    CHECK, false, "joins and renewals are waiting, but data is not affected: " + e.getMessage()));
+            findings.add(e.kind() == EnrolResponse.Cause.DENIED ? foreignIdentity("the server at its issuer's address has another key", running) : new Finding(CHECK, false, "joins and renewals are waiting, but data is not affected: " + e.getMessage()));
         } catch (IOException e) {
             findings.add(new Finding(CHECK, true, String.valueOf(e.getMessage())));
         }
         return findings;
+    }
+
+    private static boolean hasTokenOfAnother(Section banyan, IssuerLocation issuer) {
+        try {
+            JoinSettings join = new JoinSettings(banyan.section("join"), System.getenv());
+            return join.hasToken() && !join.token().issuer().keyId().equals(issuer.keyId());
+        } catch (ConfigException e) {
+            // A node that has joined does not depend on its token.
+            return false;
+        }
+    }
+
+    /** Only a note while other nodes accept this one, because the cluster may merely have a new issuer. */
+    private static Finding foreignIdentity(String evidence, Optional<NodeStatus> running) {
+        boolean isAccepted = running.filter(status -> (status.place().attached() && status.place().parent() != null) || status.membership().members().size() > 1).isPresent();
+        return new Finding("identity", !isAccepted, "the node's identity appears to belong to another cluster: " + evidence
+                + "; if the cluster was set up again, stop the node, run 'banyan node reset', and join with a new token; if the issuer has only moved, run 'banyan join' with a new token");
     }
 }

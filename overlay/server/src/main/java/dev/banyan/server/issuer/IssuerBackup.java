@@ -124,7 +124,7 @@ public final class IssuerBackup {
                 target.writeMissing(credentialsOutside(config, state));
                 install(staging, state);
             } finally {
-                delete(staging);
+                RecursiveDelete.delete(staging);
             }
         } catch (OverlayException e) {
             throw new IOException(e.getCause() == null ? "a node is running in " + state + "; stop it first" : e.getMessage(), e);
@@ -144,7 +144,7 @@ public final class IssuerBackup {
     }
 
     private void stage(Path staging) throws IOException {
-        delete(staging);
+        RecursiveDelete.delete(staging);
         SecretFiles.createDirectory(staging);
         for (String entry : IRREPLACEABLE) {
             SecretFiles.createDirectory(staging.resolve(entry));
@@ -166,15 +166,10 @@ public final class IssuerBackup {
         }
         for (String entry : IRREPLACEABLE) {
             if (IssuerFiles.read(state, List.of(entry)).isEmpty()) {
-                delete(state.resolve(entry));
+                RecursiveDelete.delete(state.resolve(entry));
                 AtomicFile.at(state.resolve(entry)).moveFrom(staging.resolve(entry));
             }
         }
     }
 
-    private static void delete(Path path) throws IOException {
-        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
-            RecursiveDelete.delete(path);
-        }
     }
-}

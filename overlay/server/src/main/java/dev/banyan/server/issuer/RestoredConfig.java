@@ -1,5 +1,6 @@
 package dev.banyan.server.issuer;
 
+import dev.banyan.server.service.ServiceFiles;
 import java.util.Map;
 import dev.banyan.overlay.durable.AtomicFile;
 import java.nio.file.Files;
@@ -14,7 +15,7 @@ import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import java.nio.file.attribute.PosixFilePermission;
-import java.nio.file.attribute.PosixFilePermissions;
+
 
 /** The part of a restore outside the state directory: the configuration file, and the certificates that it names. All methods block. */
 record RestoredConfig(Path file, Path state, BackupContent backup) {
@@ -71,10 +72,9 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
 
     /** @param owner the attribute that root copies from the state directory, so that the node can read the file */
     private void writeForNode(Path path, String text, String permissions, String owner) throws IOException {
-        SecretFiles.refuseForeignLinks(path);
-        AtomicFile.at(Objects.requireNonNull(path.toAbsolutePath().getParent())).withSetup(SecretFiles::inheritOwner).createDirectories();
+        ServiceFiles.createParents(path);
         AtomicFile.at(path).withPermissions(permissions).withSetup(created -> {
-                    Files.setPosixFilePermissions(created, PosixFilePermissions.fromString(permissions));
+                    ServiceFiles.share(created, permissions);
                     if (Files.getAttribute(created, "unix:uid").equals(0)) {
                         Files.setAttribute(created, owner, Files.getAttribute(state, owner), LinkOption.NOFOLLOW_LINKS);
                     }

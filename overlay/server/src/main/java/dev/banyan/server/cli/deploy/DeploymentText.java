@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.deploy;
 
+import dev.banyan.overlay.text.ProgramOutput;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus.MemberState;
 import dev.banyan.overlay.release.core.VersionId;
@@ -104,7 +105,7 @@ final class DeploymentText {
     }
 
     static String cause(String detail, List<String> output) {
-        return detail + (output.isEmpty() ? "" : ": " + output.get(output.size() - 1));
+        return detail + (output.isEmpty() ? "" : ": " + ProgramOutput.inOneLine(output));
     }
 
     /** The number of members in each state, such as "3 current, 1 offline". */

@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.server.service.ServiceFiles;
+import dev.banyan.server.service.ServiceUnit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
@@ -43,6 +45,7 @@ import java.util.stream.Stream;
 /** Chooses the name, address and files of a new node, and writes its configuration. A file that exists is extended, never replaced. Blocking. */
 final class NodeSetup {
     private static final int LINK_PORT = 7360;
+    private static final int PORT_MAX = 65_535;
 
     /** The control port is this far below the link port, and the admin port this far above it. */
     private static final int PORT_DISTANCE = 10;
@@ -114,11 +117,10 @@ final class NodeSetup {
     Closeable lock() throws IOException {
         Path lock = identity().path().resolve("lock");
         try {
-            AtomicFile.at(Objects.requireNonNull(file.getParent())).createDirectories();
+            ServiceFiles.createParents(file);
             if (!Files.isWritable(Files.exists(file) ? file : file.getParent()) && !isConfigured()) {
                 throw new AccessDeniedException(file.toString());
             }
-            SecretFiles.refuseForeignLinks(file);
             SecretFiles.createDirectory(stateDirectory());
             SecretFiles.createDirectory(identity().path());
             boolean isFirst = Files.notExists(lock);
@@ -285,7 +287,9 @@ final class NodeSetup {
             lines.add(key + " = " + enrolment.getValue(key).render(ConfigRenderOptions.concise()));
         }
         lines.addAll(addressLines(link, isEdge, address.detected()));
-        if (options.address == null && options.directory == null && existing.getInt("admin.port") == 0) {
+        // Several nodes on one machine have their own directories or loopback addresses, and cannot share the port.
+        boolean isOnlyNode = options.directory == null && (options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*"));
+        if (isOnlyNode && link.port() + PORT_DISTANCE <= PORT_MAX && existing.getInt("admin.port") == 0) {
             lines.add("admin.port = " + (link.port() + PORT_DISTANCE));
         }
         options.labels.forEach((key, value) -> lines.add("labels." + quoted(key) + " = " + quoted(value)));
@@ -349,12 +353,16 @@ final class NodeSetup {
 
     /** Appends lines for the section {@code banyan}. In place, because the operator's file keeps its owner, mode and links. */
     static void append(Path file, String comment, List<String> lines) throws IOException {
-        String text = (Files.exists(file) ? "\n# " : "# ")
+        boolean isNew = Files.notExists(file);
+        String text = (isNew ? "# " : "\n# ")
                 + comment
                 + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
         SecretFiles.refuseForeignLinks(file);
         Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
-        AtomicFile.at(file).syncName();
+        if (isNew) {
+ ServiceFiles.share(file, "rw-r--r--");
+}
+AtomicFile.at(file).syncName();
     }
 
     /** Whether the file already has all these values. */
@@ -391,12 +399,7 @@ final class NodeSetup {
     /** Prints how to start the node of a configuration file. */
     static void printStart(Console console, Path file) {
         console.print("start the node with:");
-        boolean isService = file.equals(Path.of("/etc/banyan/node.conf"))
-                && Files.isDirectory(Path.of("/run/systemd/system"))
-                && Files.exists(Path.of("/lib/systemd/system/banyan.service"));
-        console.print(
-                isService
-                        ? "  systemctl enable banyan && systemctl restart banyan"
+        console.print(ServiceUnit.of(file).isPresent() ? "  systemctl enable banyan && systemctl restart banyan"
                         : "  " + command() + " node --config " + ShellWord.of(file));
     }
 

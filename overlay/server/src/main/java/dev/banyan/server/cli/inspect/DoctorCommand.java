@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.inspect;
 
+import dev.banyan.server.doctor.ServiceCheck;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.status.NodeStatus;
@@ -27,9 +28,9 @@ import picocli.CommandLine.Option;
         name = "doctor",
         description = {
             "Diagnose problems with a node and suggest fixes.",
-            "Checks the configuration, addresses, ports, directories, disks, certificates, clock and"
+            "Checks the configuration, addresses, ports, directories, disks, file owners, the systemd service, certificates, deployments, clock and"
                     + " connectivity to the seed nodes. The node does not have to be running.",
-            "Run it on the node's machine as the node's user. The exit code is 1 if a problem is found."
+            "Run it on the node's machine as the node's user or root. The exit code is 1 if a problem is found."
         },
         footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
 public final class DoctorCommand implements Callable<Integer>, OwnLogging {
@@ -96,7 +97,7 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         }
         return new Report(
                 running.isPresent(),
-                Stream.concat(Doctor.examine(settings, running).stream(), SiteCheck.examine(members).stream())
+                Stream.of(ServiceCheck.examine(node.file(), settings), Doctor.examine(settings, running), SiteCheck.examine(members)).flatMap(List::stream)
                         .toList());
     }
 

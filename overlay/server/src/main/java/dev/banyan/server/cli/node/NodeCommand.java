@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.node;
 
+import dev.banyan.server.service.Systemd;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
@@ -63,6 +64,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
     private final Signals signals;
     private final Executor late;
     private final CompletableFuture<String> signal = new CompletableFuture<>();
+    private final StartReport report = new StartReport(System.getenv(), Systemd::send);
     private volatile boolean starting;
     private boolean levelIsConfigured;
 
@@ -166,6 +168,15 @@ public final class NodeCommand implements Runnable, OwnLogging {
 
     @Override
     public void run() {
+        try {
+            runNode();
+        } catch (RuntimeException e) {
+            report.failed(e);
+            throw e;
+        }
+    }
+
+    private void runNode() {
         if (!check
                 && Files.notExists(config)
                 && !Objects.requireNonNullElse(System.getenv(JoinToken.VARIABLE), "")
@@ -212,6 +223,12 @@ public final class NodeCommand implements Runnable, OwnLogging {
     private void awaitEnd(NodeRunner.Running node) {
         CompletableFuture<Done> ended = node.ended().toCompletableFuture();
         var unused = signal.thenRun(() -> close(node, ended)); // close() reports failures through ended
+        try {
+            report.awaitReady(node, ended);
+        } catch (CommandFailedException e) {
+            node.close();
+            throw e;
+        }
         try {
             ended.get();
         } catch (ExecutionException e) {

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.node;
 
+import java.util.Optional;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.server.daemon.NodeProcess;
 import java.nio.file.Path;
@@ -37,6 +38,9 @@ interface NodeRunner {
     interface Running {
         /** Returns the node's name and addresses, in one line. */
         String summary();
+
+        /** Returns why the node fails its health check; empty if it passes. Blocks. */
+        Optional<String> obstacle();
 
         /** Completes when the node has stopped, for any reason. */
         CompletionStage<Done> ended();

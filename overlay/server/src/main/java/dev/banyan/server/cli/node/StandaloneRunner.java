@@ -1,5 +1,8 @@
 package dev.banyan.server.cli.node;
 
+import dev.banyan.server.service.ServiceFiles;
+import dev.banyan.tree.config.Section;
+import java.util.Optional;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.NodeProcess;
@@ -24,11 +27,17 @@ final class StandaloneRunner implements NodeRunner {
 
     @Override
     public Running start(OverlaySettings settings, NodeProcess process) {
+        Section.at(settings.config(), "banyan").optionalPath("state-directory").ifPresent(ServiceFiles::refuseRoot);
         StandaloneNode node = StandaloneNode.start(settings, process);
         return new Running() {
             @Override
             public String summary() {
                 return node.summary();
+            }
+
+            @Override
+            public Optional<String> obstacle() {
+                return node.obstacle();
             }
 
             @Override

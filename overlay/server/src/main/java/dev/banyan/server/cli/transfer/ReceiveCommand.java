@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.transfer;
 
+import dev.banyan.server.service.ServiceFiles;
+import dev.banyan.tree.config.Section;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
@@ -166,6 +168,7 @@ public final class ReceiveCommand implements Runnable {
     private FileReception.Result receive(OverlaySettings settings, Path staging, Path directory) {
         FileReception.Request request =
                 new FileReception.Request(group, Optional.ofNullable(file), directory, timeout, !edgeSeeds.isEmpty());
+        Section.at(settings.config(), "banyan").optionalPath("state-directory").ifPresent(ServiceFiles::refuseRoot);
         try (Overlay node = starter.apply(settings)) {
             console.note("banyan: " + node.name() + " is joining group " + group + " through "
                     + String.join(", ", seeds.isEmpty() ? edgeSeeds : seeds));

@@ -1,5 +1,9 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.node.OverlayNode;
+import org.junit.jupiter.api.Tag;
+import static org.awaitility.Awaitility.await;
+import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.BeforeEach;
 import java.nio.file.Files;
@@ -130,5 +134,54 @@ class IssuerBackupTest {
         Files.writeString(state("issuer").resolve("issuer/ca.key"), "");
         cluster.at("issuer", "ca", "backup", backup.toString()).fails("ca.key");
         assertThat(backup).hasContent(text);
+    }
+
+    @Test
+    void readsFormat1() throws IOException {
+        try (InputStream stored = getClass().getResourceAsStream("/issuer-backup-1.txt")) {
+            Files.write(backup, stored.readAllBytes());
+        }
+        configure("new", "");
+        restore("new").succeeds();
+        assertThat(cluster.settings("new").config().getString("banyan.cluster")).isEqualTo("stored");
+        assertThat(IssuerDirectory.in(state("new")).tokens()).hasSize(1);
+    }
+
+    @Test
+    void restoresTheCertificatesOfAnIssuerThatHasAdoptedItsCa() throws IOException {
+        String ca = root.resolve("ca").toString();
+        TokenCluster.run("ca", "init", "--directory", ca).succeeds();
+        TokenCluster.run("ca", "issue", "old", "--directory", ca).succeeds();
+        configure("old", "banyan { name = old, security { certificate = \"DIR/certificate.pem\", key = \"DIR/key.pem\", trusted = \"DIR/trusted.pem\" } }".replace("DIR", ca + "/old"));
+        cluster.at("old", "ca", "adopt", "--directory", ca).succeeds();
+        cluster.at("old", "ca", "backup", backup.toString()).succeeds();
+        String key = Files.readString(Path.of(ca, "old/key.pem"));
+        RecursiveDelete.delete(Path.of(ca));
+        RecursiveDelete.delete(cluster.directory("old"));
+
+        restore("old").succeeds();
+
+        assertThat(Path.of(ca, "old/key.pem")).hasContent(key);
+    }
+
+    @Test
+    @Tag("long")
+    void aRestoredIssuerLearnsOfLaterRevocations() throws IOException {
+        try (TokenCluster live = new TokenCluster(root.resolve("live")).init()) {
+            live.join(live.token(), "web").succeeds();
+            live.join(live.token(), "stolen").succeeds();
+            OverlayNode web = live.embed("web");
+            web.join("main").toCompletableFuture().join();
+            live.at("issuer", "ca", "backup", backup.toString()).succeeds();
+            live.at("issuer", "ca", "restore", backup.toString()).fails("stop it first");
+            live.at("issuer", "revoke", "stolen").succeeds();
+            live.stop("issuer");
+            RecursiveDelete.delete(live.directory("issuer"));
+
+            live.at("issuer", "ca", "restore", backup.toString()).succeeds();
+            live.start("issuer");
+
+            await().untilAsserted(() -> assertThat(live.at("issuer", "revoke", "--list").succeeds().out()).contains("stolen"));
+        }
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.node;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -252,7 +253,12 @@ class NodeCommandTest {
         }
 
         @Override
-        public String summary() {
+        public Optional<String> obstacle() {
+ return Optional.empty();
+}
+
+@Override
+public String summary() {
             return SUMMARY;
         }
 

@@ -1,0 +1,88 @@
+package dev.banyan.dist.lab;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import dev.banyan.overlay.status.BuildVersion;
+import java.io.IOException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Installations and upgrades on new machines. Needs the packages of {@code .ci/former-build --packages}. */
+@Tag("systemd")
+@Timeout(value = 15, unit = TimeUnit.MINUTES)
+class SystemdInstallationTest {
+    private static final String HEALTH = "curl -fsS http://127.0.0.1:7370/health";
+    private static final String EDIT = "echo 'banyan.name = first' >>/etc/banyan/node.conf; echo '# edited' >>/etc/banyan/wan.conf";
+
+    @TempDir
+    Path directory;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"00ab4d57", "6bb74226"})
+    void anUpgradeFromAReleaseAsksNothing(String release) throws IOException {
+        try (Lab lab = new Lab(directory)) {
+            Files.copy(Path.of(System.getProperty("banyan.former"), release, "banyan.deb"), lab.share.resolve("former.deb"));
+            Machine machine = lab.boot("first", "systemd");
+            machine.run("set -e; dpkg -i /share/former.deb; " + EDIT + "; systemctl enable --now banyan");
+            machine.awaitSuccess(HEALTH);
+            upgradeAndPurge(machine, "/packages/banyan_*_all.deb");
+        }
+    }
+
+    @Test
+    void anUpgradeWithOtherDefaultsAsksNothing() throws IOException {
+        try (Lab lab = new Lab(directory)) {
+            Machine machine = lab.boot("first", "systemd");
+            machine.run("set -e; dpkg -i /packages/banyan_*_all.deb; " + EDIT + "; banyan init --address 10.29.0.1; systemctl enable --now banyan");
+            machine.run("""
+                    set -e
+                    dpkg-deb -R /packages/banyan_*_all.deb next
+                    sed -i 's/^Version: .*/&+1/' next/DEBIAN/control
+                    find next -type f -name '*.conf' -exec sed -i '1i # A new comment.' {} +
+                    dpkg-deb -Znone -b next /tmp/next.deb""");
+            upgradeAndPurge(machine, "/tmp/next.deb");
+        }
+    }
+
+    private static void upgradeAndPurge(Machine machine, String file) {
+        String unchanged = "sha256sum /etc/banyan/*; systemctl show -P MainPID banyan";
+        String before = machine.run(unchanged);
+
+        machine.run("apt-get install -y " + file);
+
+        assertThat(machine.run(unchanged)).isEqualTo(before);
+        machine.run("systemctl reload banyan && systemctl restart banyan && " + HEALTH);
+        machine.run("apt-get remove -y banyan && grep first /etc/banyan/node.conf");
+        machine.run("apt-get purge -y banyan && test ! -e /etc/banyan");
+    }
+
+    @Test
+    void bothArchivesRunWithTheUnitOfTheGuide() throws IOException {
+        try (Lab lab = new Lab(directory)) {
+            String name = "banyan-" + BuildVersion.get();
+            String banyan = "/opt/" + name + "/banyan";
+            Machine first = lab.boot("first", "systemd");
+            Machine second = lab.boot("second", "systemd");
+            first.run("tar xzf /packages/" + name + ".tar.gz -C /opt");
+            second.run("rm -rf /usr/lib/jvm /usr/bin/java; tar xzf /packages/" + name + "-linux-*.tar.gz -C /opt");
+
+            setUp(first, banyan + " init --address 10.29.0.1");
+            setUp(second, banyan + " join " + first.run(banyan + " token create -q 2>/dev/null"));
+            first.run("head -c 20M /dev/urandom >/share/file; " + banyan + " send /share/file");
+
+            second.run("cmp /share/file /opt/*/data/received/file && systemctl stop banyan && ! systemctl is-failed banyan");
+        }
+    }
+
+    private static void setUp(Machine machine, String command) throws IOException {
+        machine.write("/etc/systemd/system/banyan.service", GuideText.block("install", "[Service]"));
+        machine.run("set -e; useradd -r banyan; chown -R banyan: /opt/banyan-*; umask 077; " + command + "; systemctl enable --now banyan; " + HEALTH);
+        assertThat(machine.run("cd /; sudo -u banyan find /opt/banyan-* ! -readable -o -type d ! -writable")).isEmpty();
+    }
+}

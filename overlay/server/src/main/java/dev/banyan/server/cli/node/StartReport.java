@@ -1,0 +1,115 @@
+package dev.banyan.server.cli.node;
+
+import dev.banyan.tree.config.Durations;
+import java.nio.file.Path;
+import dev.banyan.server.cli.ExitCode;
+import java.util.List;
+import java.util.Optional;
+import java.util.Map;
+import java.nio.file.Files;
+import java.util.concurrent.CompletableFuture;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Waiting;
+import org.slf4j.Logger;
+import java.time.Duration;
+import java.util.function.Consumer;
+import dev.banyan.server.cli.DurationConverter;
+import java.io.IOException;
+import org.slf4j.LoggerFactory;
+import picocli.CommandLine.TypeConversionException;
+/**
+ * Tells systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
+ *
+ * <p>A start fails if the node does not reach its cluster in time. The restart that follows keeps running regardless, because a node whose seeds are down
+ * still serves its cache. A file in the unit's runtime directory links the two.
+ */
+final class StartReport {
+    private static final Logger LOG = LoggerFactory.getLogger(StartReport.class);
+    private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";
+    private static final String READY = "READY=1";
+    private static final Duration POLL = Duration.ofMillis(100);
+    private static final Duration LATE_POLL = Duration.ofSeconds(1);
+
+    /** Below the size of systemd's buffer. */
+    private static final int STATUS_CHARS_MAX = 1000;
+
+    private final Map<String, String> environment;
+    private final Consumer<List<String>> systemd;
+
+    StartReport(Map<String, String> environment, Consumer<List<String>> systemd) {
+        this.environment = environment;
+        this.systemd = systemd;
+    }
+
+    private boolean isExpected() {
+        return environment.containsKey("NOTIFY_SOCKET");
+    }
+
+    /** Returns when the node is ready or has ended, or throws a {@link CommandFailedException} if it must stop. */
+    void awaitReady(NodeRunner.Running node, CompletableFuture<?> ended) {
+        if (!isExpected()) {
+            return;
+        }
+        Optional<Duration> timeout = timeout();
+        boolean hasFailedBefore = timeout.isPresent() && marker().toFile().delete();
+        long startNanos = System.nanoTime();
+        boolean isLate = false;
+        while (!ended.isDone()) {
+            Optional<String> obstacle = node.obstacle();
+            if (obstacle.isEmpty()) {
+                systemd.accept(List.of(READY, status(node.summary())));
+                return;
+            }
+            if (!isLate && timeout.isPresent() && Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout.get()) >= 0) {
+                String cause = "the node is not ready after " + Durations.text(timeout.get()) + ": " + obstacle.get();
+                if (!hasFailedBefore) {
+                    throw failure(cause);
+                }
+                LOG.warn("{}; it keeps running and trying", cause);
+                systemd.accept(List.of(READY, status(cause)));
+                isLate = true;
+            }
+            Waiting.pause(isLate ? LATE_POLL : POLL);
+        }
+    }
+
+    /** Shows the cause in {@code systemctl status}. */
+    void failed(RuntimeException failure) {
+        if (isExpected()) {
+            systemd.accept(List.of(status(String.valueOf(failure.getMessage()))));
+        }
+    }
+
+    private Optional<Duration> timeout() {
+        String text = environment.getOrDefault(TIMEOUT_VARIABLE, "");
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        if (!environment.containsKey("RUNTIME_DIRECTORY")) {
+            throw new CommandFailedException(TIMEOUT_VARIABLE + " needs RuntimeDirectory=banyan and RuntimeDirectoryPreserve=restart in the unit", ExitCode.USAGE);
+        }
+        try {
+            return Optional.of(new DurationConverter().convert(text));
+        } catch (TypeConversionException e) {
+            throw new CommandFailedException(TIMEOUT_VARIABLE + ": " + e.getMessage(), ExitCode.USAGE);
+        }
+    }
+
+    private Path marker() {
+        return Path.of(environment.getOrDefault("RUNTIME_DIRECTORY", "").split(":", 2)[0], "start-failed");
+    }
+
+    private CommandFailedException failure(String cause) {
+        try {
+            Files.createFile(marker());
+            return new CommandFailedException(cause + "; it keeps trying after its automatic restart; run 'banyan doctor'");
+        } catch (IOException e) {
+            return new CommandFailedException(cause + "; also, " + marker() + " cannot be created", e);
+        }
+    }
+
+    /** The text may come from a peer, and a second line would be another assignment. */
+    private static String status(String text) {
+        return "STATUS=" + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replaceAll("\\p{Cc}+", " ");
+    }
+}

@@ -1,0 +1,81 @@
+package dev.banyan.server.service;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.durable.AtomicFile;
+import java.io.IOException;
+import java.util.Objects;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import dev.banyan.overlay.security.SecretFiles;
+import java.util.Optional;
+import java.nio.file.attribute.PosixFilePermissions;
+
+/** Keeps root from creating files that the node's user cannot use. All methods block. */
+public final class ServiceFiles {
+    private static final int SYSTEM_UID_MAX = 999;
+
+    private ServiceFiles() {}
+
+    /** Throws an {@link OverlayException} if this is root, and the node of this state directory runs as another user. */
+    public static void refuseRoot(Path stateDirectory) {
+        if (!"root".equals(System.getProperty("user.name"))) {
+            return;
+        }
+        otherUser(stateDirectory.toAbsolutePath()).ifPresent(user -> {
+            throw new OverlayException("the state directory " + stateDirectory + " belongs to the user " + user
+                    + ", who could not use the files of a node that runs as root; "
+                    + (Systemd.isRunning() ? "start the service with 'systemctl start banyan', or " : "")
+                    + "run this with 'sudo -u " + user + "'; to run the node as root from now on, give the directory to root with 'chown -R'");
+        });
+    }
+
+    /** The user of the last run, or else a service account. Root may start a new node in the directory of a person, or in a container's volume. */
+    private static Optional<String> otherUser(Path state) {
+        Path lastRun = state.resolve("incarnation");
+        Path existing = lastRun;
+        while (!Files.exists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        try {
+            int uid = uid(existing);
+            String name = Files.getOwner(existing).getName();
+            boolean isService = Systemd.isRunning() && (uid <= SYSTEM_UID_MAX || name.equals("banyan"));
+            return uid != 0 && (existing.equals(lastRun) || isService) && !mapsRoot(existing.equals(lastRun) ? state : existing) ? Optional.of(name) : Optional.empty();
+        } catch (IOException reportedAtTheStart) {
+            return Optional.empty();
+        }
+    }
+
+    /** Whether the file system gives root's files to another user, as NFS and shared folders do. */
+    private static boolean mapsRoot(Path directory) throws IOException {
+        Path probe = Files.createTempFile(directory, ".owner", "");
+        try {
+            return uid(probe) != 0;
+        } finally {
+            Files.deleteIfExists(probe);
+        }
+    }
+
+    /**
+     * Makes a file or directory that root has just created usable for the node, whatever the umask. In another user's directory, it is given to that user.
+     *
+     * @param permissions for a directory of root, as {@code ls -l} shows them
+     */
+    public static void share(Path created, String permissions) throws IOException {
+        if (uid(Objects.requireNonNull(created.toAbsolutePath().getParent())) == 0 && uid(created) == 0) {
+            Files.setPosixFilePermissions(created, PosixFilePermissions.fromString(permissions));
+        } else {
+            SecretFiles.inheritOwner(created);
+        }
+    }
+
+    /** Creates the missing parents of a file, so that the node can enter them. */
+    public static void createParents(Path file) throws IOException {
+        SecretFiles.refuseForeignLinks(file);
+        AtomicFile.at(Objects.requireNonNull(file.toAbsolutePath().getParent())).withSetup(created -> share(created, "rwxr-xr-x")).createDirectories();
+    }
+
+    private static int uid(Path path) throws IOException {
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix") ? (int) Files.getAttribute(path, "unix:uid") : -1;
+    }
+}

@@ -1,0 +1,53 @@
+package dev.banyan.server.service;
+
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.nio.file.Files;
+import org.slf4j.Logger;
+import java.util.stream.Stream;
+import java.util.List;
+import org.slf4j.LoggerFactory;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+/** Runs systemd's programs. All methods block. */
+public final class Systemd {
+    private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    private Systemd() {}
+
+    /** Whether systemd manages this host. */
+    static boolean isRunning() {
+        return Files.isDirectory(Path.of("/run/systemd/system"));
+    }
+
+    /** Sends assignments such as {@code READY=1}. It takes a program, because Java has no Unix datagram sockets. A failure is only logged. */
+    public static void send(List<String> assignments) {
+        try {
+            run(Stream.concat(Stream.of("systemd-notify"), assignments.stream()).toList());
+        } catch (IOException e) {
+            LOG.warn("cannot report the node's state to systemd: {}", e.getMessage());
+        }
+    }
+
+    /** Returns the output, which must fit into a pipe. */
+    static String run(List<String> command) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        try {
+            if (!process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
+                throw new IOException(command.get(0) + " timed out");
+            }
+            String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            if (process.exitValue() != 0) {
+                throw new IOException(command.get(0) + " failed: " + output.strip());
+            }
+            return output;
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IOException("interrupted", e);
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+}

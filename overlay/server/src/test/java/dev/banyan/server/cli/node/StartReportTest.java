@@ -1,0 +1,89 @@
+package dev.banyan.server.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import java.util.ArrayList;
+import java.util.concurrent.CompletionStage;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import dev.banyan.server.cli.CommandFailedException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Optional;
+import org.apache.pekko.Done;
+
+class StartReportTest {
+    @TempDir
+    Path runtime;
+
+    private final List<List<String>> sent = new ArrayList<>();
+    private final CompletableFuture<Done> ended = new CompletableFuture<>();
+
+    /** Starts a node that is ready after these obstacles. */
+    private void start(String timeout, String... obstacles) {
+        Queue<String> left = new ArrayDeque<>(List.of(obstacles));
+        report(timeout).awaitReady(new NodeRunner.Running() {
+            @Override
+            public String summary() {
+                return "node a";
+            }
+
+            @Override
+            public Optional<String> obstacle() {
+                return Optional.ofNullable(left.poll());
+            }
+
+            @Override
+            public CompletionStage<Done> ended() {
+                return ended;
+            }
+
+            @Override
+            public void close() {}
+        }, ended);
+    }
+
+    private StartReport report(String timeout) {
+        return new StartReport(Map.of("NOTIFY_SOCKET", "any", "RUNTIME_DIRECTORY", runtime.toString(), "BANYAN_READY_TIMEOUT", timeout), sent::add);
+    }
+
+    @Test
+    void reportsReadinessOnceTheNodeHasJoined() {
+        start("1h", "joining");
+        assertThat(sent).containsExactly(List.of("READY=1", "STATUS=node a"));
+    }
+
+    @Test
+    void aStartWithoutTheClusterFailsAndOnlyTheNextOneKeepsRunning() {
+        assertThatThrownBy(() -> start("0s", "no seed")).hasMessageContaining("no seed");
+        assertThat(sent).isEmpty();
+
+        start("0s", "no seed");
+        assertThat(sent).hasSize(2).endsWith(List.of("READY=1", "STATUS=node a"));
+        assertThat(sent.get(0).toString()).contains("READY=1", "not ready", "no seed");
+
+        assertThatThrownBy(() -> start("0s", "no seed")).hasMessageContaining("no seed");
+    }
+
+    @Test
+    void aNodeThatHasEndedIsNotReady() {
+        ended.complete(Done.getInstance());
+        start("1h");
+        assertThat(sent).isEmpty();
+    }
+
+    @Test
+    void aCauseIsOneAssignment() {
+        report("1h").failed(new CommandFailedException("bad\nREADY=1"));
+        assertThat(sent).containsExactly(List.of("STATUS=bad READY=1"));
+    }
+
+    @Test
+    void namesAnInvalidTimeout() {
+        assertThatThrownBy(() -> start("soon")).hasMessageContaining("BANYAN_READY_TIMEOUT");
+    }
+}
