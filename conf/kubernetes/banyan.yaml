@@ -112,6 +112,14 @@ spec:
               containerPort: 7350
             - name: link
               containerPort: 7360
+          livenessProbe:
+            httpGet:
+              port: 7380
+              path: /live
+            initialDelaySeconds: 300
+            periodSeconds: 20
+            timeoutSeconds: 15
+            failureThreshold: 6
           readinessProbe:
             httpGet:
               port: 7380
@@ -205,6 +213,14 @@ spec:
               containerPort: 7370
             - name: mirror
               containerPort: 5000
+          livenessProbe:
+            httpGet:
+              port: 7380
+              path: /live
+            initialDelaySeconds: 300
+            periodSeconds: 20
+            timeoutSeconds: 15
+            failureThreshold: 6
           readinessProbe:
             httpGet:
               host: 127.0.0.1

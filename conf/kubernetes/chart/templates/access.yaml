@@ -1,10 +1,47 @@
+{{- $core := include "banyan.core" . }}
+{{- $edge := include "banyan.edge" . }}
+{{- range $name, $account := dict $core $core $edge .Release.Name }}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ .Release.Name | quote }}
-  namespace: {{ .Release.Namespace }}
-  labels: {{- include "banyan.labels" . | nindent 4 }}
+  name: {{ quote $account }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "banyan.labels" $ | nindent 4 }}
 automountServiceAccountToken: false
+---
+# The issuer's pod writes the data. The manifest has none, so that an upgrade keeps it.
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ $name }}-join
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "banyan.labels" $ | nindent 4 }}
+type: Opaque
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: {{ $name }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "banyan.labels" $ | nindent 4 }}
+rules:
+  {{- if eq $name $core }}
+  - { apiGroups: [""], resources: [secrets], resourceNames: [{{ $core }}-join, {{ $edge }}-join], verbs: [get, update] }
+  {{- else }}
+  - { apiGroups: [""], resources: [secrets], resourceNames: [{{ $edge }}-join], verbs: [get] }
+  {{- end }}
+---
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: {{ $name }}
+  namespace: {{ $.Release.Namespace }}
+  labels: {{- include "banyan.labels" $ | nindent 4 }}
+roleRef: { apiGroup: rbac.authorization.k8s.io, kind: Role, name: {{ $name }} }
+subjects:
+  - { kind: ServiceAccount, name: {{ quote $account }}, namespace: {{ $.Release.Namespace }} }
+{{- end }}
 {{- if .Values.site.nodeLabel }}
 {{- $role := printf "%s-%s-nodes" .Release.Namespace .Release.Name }}
 ---
@@ -23,5 +60,6 @@ metadata:
   labels: {{- include "banyan.labels" . | nindent 4 }}
 roleRef: { apiGroup: rbac.authorization.k8s.io, kind: ClusterRole, name: {{ $role }} }
 subjects:
+  - { kind: ServiceAccount, name: {{ $core }}, namespace: {{ .Release.Namespace }} }
   - { kind: ServiceAccount, name: {{ .Release.Name | quote }}, namespace: {{ .Release.Namespace }} }
 {{- end }}

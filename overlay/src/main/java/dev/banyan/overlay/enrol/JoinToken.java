@@ -1,5 +1,6 @@
 package dev.banyan.overlay.enrol;
 
+import dev.banyan.overlay.digest.Sha256;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -35,6 +36,11 @@ public record JoinToken(String id, String secret, IssuerLocation issuer) {
         byte[] bytes = new byte[ID_BYTES + SECRET_BYTES];
         new SecureRandom().nextBytes(bytes);
         return new JoinToken(HEX.formatHex(bytes, 0, ID_BYTES), HEX.formatHex(bytes, ID_BYTES, bytes.length), issuer);
+    }
+
+    /** Derives an ID from a name. */
+    public static String idOf(String name) {
+        return Sha256.hex(name.getBytes(StandardCharsets.UTF_8)).substring(0, 2 * ID_BYTES);
     }
 
     /** Whether the text looks like a token, and must therefore not be shown. */

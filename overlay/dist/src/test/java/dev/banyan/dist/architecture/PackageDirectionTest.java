@@ -597,8 +597,9 @@ class PackageDirectionTest {
                         "overlay.security",
                         "overlay.status",
                         "tree.config"),
+                Part.of("server.cli.kubernetes", "server.cli", "server.cli.identity", "server.cli.text", "server.ca", "server.issuer", "overlay", "overlay.enrol", "overlay.link", "overlay.node.config", "overlay.node.control", "overlay.security", "tree.config"),
                 Part.of(
-                        "server.cli.node",
+                        "server.cli.node", "server.cli.kubernetes",
                         "server.cli.identity",
                         "server.cli",
                         "server.cli.help",

@@ -1,5 +1,6 @@
 package dev.banyan.dist.packages;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -22,8 +23,7 @@ class HelmChartTest {
     private static final Path CHART = Repository.ROOT.resolve("conf/kubernetes/chart");
     private static final String LEVEL = "pod-security.kubernetes.io/enforce";
     private static final String ZONE = "topology.kubernetes.io/zone";
-    private static final Pattern TOKEN_COMMAND = Pattern.compile("exec banyan-core-0 -- (.*) \\|\\n\\s*(kubectl .*)");
-
+    
     @TempDir
     Path directory;
 
@@ -41,7 +41,7 @@ class HelmChartTest {
                                 + "}}' | kubectl create -f -")
                         .output();
             }
-            String notes = kubernetes
+            kubernetes
                     .shell("helm install banyan " + CHART
                             + " --set image.repository=banyan,core.replicas=2,containerd.configure=true")
                     .output();
@@ -70,13 +70,6 @@ class HelmChartTest {
             issuer.start();
             core.start();
             issuer.awaitReady();
-            for (MatchResult command : TOKEN_COMMAND.matcher(notes).results().toList()) {
-                Files.writeString(
-                        directory.resolve("token"),
-                        issuer.exec(command.group(1)).output());
-                kubernetes.shell("cat token | " + command.group(2)).output();
-            }
-            core.syncVolumes();
             edge.start();
             core.awaitReady();
             edge.awaitReady();
@@ -96,18 +89,56 @@ class HelmChartTest {
             assertThat(edge.volume("containerd").resolve("docker.io/hosts.toml"))
                     .content()
                     .contains("http://127.0.0.1:5000");
+            assertThat(foreign).content().contains("# the operator's");
+            edge.runPreStop();
             assertThat(foreign).hasContent("# the operator's");
+            assertThat(edge.volume("containerd").resolve("docker.io")).doesNotExist();
 
             // A machine that has joined needs no token, and an upgrade keeps the Secrets.
             kubernetes
-                    .shell("helm upgrade banyan " + CHART + " --reuse-values && kubectl get secret banyan-edge-token")
-                    .output();
-            Files.delete(edge.volume("token").resolve("token"));
+                    .shell("helm upgrade banyan " + CHART + " --reuse-values").output();
+            assertThat(kubernetes.json("kubectl get -o json secret banyan-edge-join").at("/data/token").asText()).isNotEmpty();
+            Files.delete(edge.volume("pod").resolve("join-token"));
             edge.restart();
             edge.awaitReady();
             kubernetes
                     .shell("kubectl apply --dry-run=server -f " + CHART.resolveSibling("banyan.yaml"))
                     .output();
+        }
+    }
+
+    @Test
+    void theOperatorsValuesReachThePods() throws Exception {
+        assumeTrue(KubernetesSandbox.isPossible());
+        Files.writeString(directory.resolve("values.yaml"), """
+                image: {repository: banyan}
+                trust: {ca: "-----BEGIN CERTIFICATE-----", configMap: company-cas}
+                proxy: {url: "http://proxy.example.com:3128", exclude: [a.example.com, 10.0.0.0/8]}
+                javaOptions: -Xmx300m
+                podLabels: {team: 7}
+                extraEnv: [{name: TZ, value: UTC}]
+                extraVolumes: [{name: extra, emptyDir: {}}]
+                extraVolumeMounts: [{name: extra, mountPath: /extra}]
+                core: &role {priorityClassName: high, affinity: {podAntiAffinity: {}}, nodeSelector: {pool: a}}
+                edge: *role
+                """);
+        try (KubernetesSandbox kubernetes = new KubernetesSandbox(directory)) {
+            String template = "helm template banyan " + CHART + " -f values.yaml";
+            for (String role : List.of("core", "edge")) {
+                JsonNode pod = new YAMLMapper().readerFor(JsonNode.class)
+                        .<JsonNode>readValues(kubernetes.shell(template + " -s templates/" + role + ".yaml").output())
+                        .readAll().stream().map(manifest -> manifest.at("/spec/template")).filter(JsonNode::isObject).findFirst().orElseThrow();
+
+                assertThat(pod.at("/metadata/labels/team").textValue()).isEqualTo("7");
+                assertThat(pod.at("/spec/priorityClassName").asText()).isEqualTo("high");
+                assertThat(pod.at("/spec/affinity").has("podAntiAffinity")).isTrue();
+                assertThat(pod.at("/spec/nodeSelector").toString()).contains("pool", "amd64");
+                assertThat(pod.at("/spec/volumes").toString()).contains("extra", "company-cas", "trusted.pem");
+                assertThat(pod.at("/spec/containers/0/volumeMounts").findValuesAsText("name")).contains("extra", "trust").doesNotContain("api", "containerd");
+                assertThat(pod.at("/spec/containers/0/env").findValuesAsText("value"))
+                        .contains("UTC", "-Xmx300m", "http://proxy.example.com:3128", "a.example.com,10.0.0.0/8", "/var/run/banyan-trust");
+            }
+            assertThat(kubernetes.shell(template + " --set trust.ca=ca.crt").text()).contains("--set-file trust.ca=FILE");
         }
     }
 }

@@ -295,6 +295,11 @@ final class KubernetesSandbox implements AutoCloseable {
                     name);
         }
 
+        void runPreStop() throws IOException, InterruptedException {
+            JsonNode container = spec.at("/containers/0");
+            run(container(container, container.at("/lifecycle/preStop/exec/command").valueStream().map(JsonNode::asText).toList())).output();
+        }
+
         Result exec(String script) throws IOException, InterruptedException {
             return run(container(spec.at("/containers/0"), List.of("sh", "-c", script)));
         }

@@ -90,6 +90,11 @@ public final class Console {
         this.outIsPipe = outIsPipe;
     }
 
+    /** A console that discards all output. */
+    public static Console silent() {
+        return new Console(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), new Features(false, false, DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
+    }
+
     /** The console of this process. */
     public static Console ofProcess() {
         FileInputStream stdout = new FileInputStream(FileDescriptor.out);

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.node;
 
+import dev.banyan.server.cli.kubernetes.PodCommand;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Option;
 /** {@code banyan node}: runs a node in the foreground. */
 @Command(
         name = "node",
+        subcommands = PodCommand.class,
         description = {
             "Run a node in the foreground.",
             "The node joins its cluster and group, receives transfers and messages, and relays them to"

@@ -1,0 +1,65 @@
+package dev.banyan.server.cli.kubernetes;
+
+import java.util.Base64;
+import java.io.IOException;
+import dev.banyan.server.cli.CommandFailedException;
+import java.nio.charset.StandardCharsets;
+import dev.banyan.overlay.enrol.JoinToken;
+import java.util.Optional;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+
+/**
+ * A Secret that the chart creates empty, and in which the issuer's pod publishes a join token. Blocking.
+ *
+ * @param object the Secret as it was read
+ */
+record JoinSecret(String path, ObjectNode object) {
+    private static final String FORMAT = "1";
+
+    static JoinSecret read(KubernetesApi api, String namespace, String name) throws IOException {
+        String path = "/api/v1/namespaces/" + namespace + "/secrets/" + name;
+        JoinSecret secret = new JoinSecret(path, api.get(path));
+        if (!secret.value("format").orElse(FORMAT).equals(FORMAT)) {
+            throw new CommandFailedException("the Secret " + name + " has a newer format; upgrade the image");
+        }
+        return secret;
+    }
+
+    /** The key ID of the cluster's CA; empty until the issuer has started. */
+    Optional<String> ca() {
+        return value("ca");
+    }
+
+    /** Empty also if the operator manages the tokens, or if the value is damaged, so that the issuer replaces it. */
+    Optional<JoinToken> token() {
+        try {
+            return value("token").map(JoinToken::parse);
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Replaces the content, unless it is the same. */
+    void publish(KubernetesApi api, String ca, Optional<JoinToken> token) throws IOException {
+        ObjectNode changed = object.deepCopy();
+        ObjectNode data = changed.putObject("data").put("format", encode(FORMAT)).put("ca", encode(ca));
+        token.ifPresent(present -> data.put("token", encode(present.text())));
+        if (!changed.equals(object)) {
+            api.replace(path, changed);
+        }
+    }
+
+    private Optional<String> value(String key) {
+        return Optional.ofNullable(object.path("data").path(key).textValue())
+                .map(encoded -> new String(Base64.getDecoder().decode(encoded), StandardCharsets.UTF_8));
+    }
+
+    private static String encode(String text) {
+        return Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Override
+    public String toString() {
+        return path;
+    }
+}

@@ -1,0 +1,83 @@
+package dev.banyan.server.cli.kubernetes;
+
+import dev.banyan.overlay.security.Certificates;
+import java.io.IOException;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.server.cli.Console;
+import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.server.cli.identity.IdentityReset;
+import dev.banyan.overlay.security.PemFile;
+import java.util.Optional;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.URI;
+
+/** Obtains the join token for a pod other than the issuer's, and discards the identity of a deleted cluster. Blocking. */
+final class JoiningPod {
+    /** The token's file in {@link Pod#output}. */
+    static final String TOKEN = "join-token";
+
+    private static final int CONNECT_MILLIS = 3_000;
+
+    private final Pod pod;
+    private final KubernetesApi api;
+    private final Console console;
+
+    JoiningPod(Pod pod, KubernetesApi api, Console console) {
+        this.pod = pod;
+        this.api = api;
+        this.console = console;
+    }
+
+    /** Returns what the pod must wait for; empty if the node can start. */
+    Optional<String> prepare() throws IOException {
+        if (pod.hasOperatorToken()) {
+            return Optional.empty();
+        }
+        String name = (pod.isCore() ? pod.core() : pod.edge()).secret();
+        JoinSecret secret = JoinSecret.read(api, pod.namespace(), name);
+        boolean hasJoined = pod.identity().exists();
+        if (secret.ca().isEmpty()) {
+            // An upgrade restarts the issuer last, so a member must not wait for an issuer that is running already.
+            if (!hasJoined || !isIssuerRunning()) {
+                return Optional.of("waiting for the pod " + pod.issuer() + " to write the Secret " + name + "; if that pod is ready, restart it");
+            }
+            secret = JoinSecret.read(api, pod.namespace(), name);
+        }
+        Optional<JoinToken> token = secret.token();
+        if (token.isEmpty()) {
+            return hasJoined ? Optional.empty() : Optional.of("waiting for your token Secret, because this installation does not create tokens; see the value tokenSecret");
+        }
+        if (hasJoined && isForeign(token.get(), secret.ca())) {
+            new IdentityReset(pod.config()).run(Console.silent());
+            console.print("deleted the identity of another cluster in " + pod.state() + "; the node joins again");
+        }
+        SecretFiles.write(SecretFiles.Content.secret(pod.output().resolve(TOKEN), token.get().text()));
+        return Optional.empty();
+    }
+
+    /** A rotation changes only the CA, and a move of the issuer only the issuer's key. */
+    private boolean isForeign(JoinToken token, Optional<String> ca) throws IOException {
+        IdentityDirectory identity = pod.identity();
+        return ca.isPresent()
+                && identity.issuer().filter(known -> !known.keyId().equals(token.issuer().keyId())).isPresent()
+                && PemFile.readCertificates(identity.files().trusted()).stream()
+                        .noneMatch(trusted -> Certificates.keyId(trusted.getPublicKey()).equals(ca.get()));
+    }
+
+    private boolean isIssuerRunning() throws IOException {
+        return pod.identity().issuer().stream().flatMap(known -> known.addresses().stream()).anyMatch(JoiningPod::acceptsConnections);
+    }
+
+    private static boolean acceptsConnections(String address) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            URI parsed = URI.create("//" + address);
+            socket.connect(new InetSocketAddress(parsed.getHost(), parsed.getPort()), CONNECT_MILLIS);
+            return true;
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,61 @@
+package dev.banyan.server.cli.kubernetes;
+
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.tree.config.Section;
+import dev.banyan.overlay.node.config.NodeConfig;
+import java.nio.file.Path;
+import com.typesafe.config.ConfigFactory;
+/**
+ * The chart's settings for one pod.
+ *
+ * @param config the configuration file
+ * @param name the node name
+ * @param machine the name of the Kubernetes node
+ * @param siteLabel the label of the Kubernetes node that becomes the site; empty for none
+ * @param operatorToken where the operator's own token Secret is mounted, if it exists
+ * @param output the directory that the init container shares with the node
+ * @param awaitsRestore whether the issuer must not create a CA
+ */
+record Pod(Path config, Path state, String name, boolean isCore, String cluster, String namespace, String machine, String siteLabel,
+        Workload core, Workload edge, Path operatorToken, Path output, boolean awaitsRestore) {
+    /**
+     * The StatefulSet or the DaemonSet.
+     *
+     * @param hasOperatorToken whether the values name a token Secret of the operator's
+     */
+    record Workload(String name, boolean hasOperatorToken) {
+        static Workload from(Section section) {
+            return new Workload(section.text("name"), section.flag("operator-token"));
+        }
+
+        String secret() {
+            return name + "-join";
+        }
+    }
+
+    /** @param chart the file of the chart's settings */
+    static Pod read(Path config, Path chart) {
+        Section banyan = Section.at(NodeConfig.raw(config), "banyan");
+        Section pod = Section.at(ConfigFactory.parseFile(chart.toFile()).resolve(), "");
+        return new Pod(config, Path.of(banyan.text("state-directory")), banyan.text("name"), banyan.text("role").equals("core"),
+                pod.text("cluster"), pod.text("namespace"), pod.text("machine"), pod.optionalText("site-label"),
+                Workload.from(pod.section("core")), Workload.from(pod.section("edge")),
+                Path.of(pod.text("operator-token")), Path.of(pod.text("output")), pod.flag("await-restore"));
+    }
+
+    String issuer() {
+        return core.name() + "-0";
+    }
+
+    boolean isIssuer() {
+        return isCore && name.equals(issuer());
+    }
+
+    boolean hasOperatorToken() {
+        return operatorToken.toFile().length() > 0;
+    }
+
+    IdentityDirectory identity() {
+        return IdentityDirectory.in(state);
+    }
+}

@@ -1,0 +1,120 @@
+package dev.banyan.server.cli.kubernetes;
+
+import java.time.Duration;
+import java.nio.file.Path;
+import java.io.IOException;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Parameters;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.server.cli.Console;
+import java.nio.file.Files;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.text.Format;
+import java.util.Optional;
+import com.typesafe.config.ConfigUtil;
+import picocli.CommandLine.Command;
+
+/** {@code banyan node pod}: the steps of the Helm chart that need the Kubernetes API. Hidden, because only the chart of the same version calls it. */
+@Command(name = "pod", hidden = true, description = "Run a step of the Helm chart.")
+public final class PodCommand {
+    private static final Path CREDENTIALS = Path.of("/var/run/banyan-api");
+    private static final Duration POLL_MIN = Duration.ofSeconds(1);
+    private static final Duration POLL_MAX = Duration.ofSeconds(10);
+
+    /** The pause between attempts is this part of the time waited, which limits the load of thousands of waiting pods on the API server. */
+    private static final int POLL_DIVISOR = 15;
+
+    /** After this time, the container fails, and the kubelet starts it again. */
+    private static final Duration WAIT_MAX = Duration.ofDays(1);
+
+    /** The same for errors, so that the pod's status shows them. */
+    private static final Duration FAILING_MAX = Duration.ofMinutes(1);
+
+    /** A machine that is down must not block the uninstallation. */
+    private static final Duration CLEANUP_MAX = Duration.ofMinutes(1);
+
+    private final Console console;
+
+    private interface Step {
+        /** Returns what to wait for; empty once the step is complete. */
+        Optional<String> attempt() throws IOException;
+    }
+
+    PodCommand(Console console) {
+        this.console = console;
+    }
+
+    @Command(name = "prepare", hidden = true, description = "Obtain the pod's site and join token.")
+    void prepare(@Parameters(paramLabel = "DIR") Path directory) throws InterruptedException {
+        KubernetesApi api = new ApiServerClient(System.getenv(), CREDENTIALS);
+        Pod pod = Pod.read(directory.resolve("node.conf"), directory.resolve("chart.conf"));
+        repeat(() -> prepare(pod, api, console), WAIT_MAX).ifPresent(reason -> {
+            throw new CommandFailedException(reason);
+        });
+    }
+
+    /** Makes one attempt to write {@code pod.conf}, which the node's configuration includes. Returns what to wait for. */
+    static Optional<String> prepare(Pod pod, KubernetesApi api, Console console) throws IOException {
+        Optional<String> pending = pod.isIssuer() ? new IssuerPod(pod, api, console).prepare() : new JoiningPod(pod, api, console).prepare();
+        if (pending.isEmpty()) {
+            Path token = pod.output().resolve(JoiningPod.TOKEN);
+            String settings = "banyan.join.token-file = " + ConfigUtil.quoteString((pod.hasOperatorToken() || Files.notExists(token) ? pod.operatorToken() : token).toString()) + "\n"
+                    + site(pod, api, console).map(site -> "banyan.labels.site = " + ConfigUtil.quoteString(site) + "\n").orElse("");
+            SecretFiles.write(SecretFiles.Content.open(pod.output().resolve("pod.conf"), settings));
+        }
+        return pending;
+    }
+
+    private static Optional<String> site(Pod pod, KubernetesApi api, Console console) throws IOException {
+        if (pod.siteLabel().isEmpty()) {
+            return Optional.empty();
+        }
+        String site = api.get("/api/v1/nodes/" + pod.machine()).at("/metadata/labels").path(pod.siteLabel()).asText();
+        console.print(pod.machine() + (site.isEmpty() ? " has no label " + pod.siteLabel() : " is in the site " + site));
+        return site.isEmpty() ? Optional.empty() : Optional.of(site);
+    }
+
+    @Command(name = "await-cleanup", hidden = true, description = "Wait until the pods of a DaemonSet are ready.")
+    void awaitCleanup(@Parameters(paramLabel = "NAMESPACE") String namespace, @Parameters(paramLabel = "NAME") String name) throws InterruptedException {
+        KubernetesApi api = new ApiServerClient(System.getenv(), CREDENTIALS);
+        String path = "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + name;
+        repeat(() -> unready(api.get(path).path("status")), CLEANUP_MAX).ifPresent(reason -> console.error("warning: gave up " + reason));
+    }
+
+    private static Optional<String> unready(JsonNode status) {
+        if (!status.has("observedGeneration")) {
+            return Optional.of("waiting for the DaemonSet controller");
+        }
+        int missing = status.path("desiredNumberScheduled").asInt() - status.path("numberReady").asInt();
+        return missing > 0 ? Optional.of("waiting for " + Format.count(missing, "machine", "machines")) : Optional.empty();
+    }
+
+    /** Returns what the step still waits for after the time limit. */
+    private Optional<String> repeat(Step step, Duration limit) throws InterruptedException {
+        long began = System.nanoTime();
+        long lastWithoutError = began;
+        Optional<String> logged = Optional.empty();
+        while (true) {
+            Optional<String> pending;
+            try {
+                pending = step.attempt();
+                lastWithoutError = System.nanoTime();
+            } catch (IOException e) {
+                pending = Optional.of(String.valueOf(e.getMessage()));
+                if (System.nanoTime() - lastWithoutError > FAILING_MAX.toNanos()) {
+                    throw new CommandFailedException(pending.get(), e);
+                }
+            }
+            long waited = System.nanoTime() - began;
+            if (pending.isEmpty() || waited > limit.toNanos()) {
+                return pending;
+            }
+            if (!pending.equals(logged)) {
+                console.print(pending.get());
+                logged = pending;
+            }
+            TimeUnit.NANOSECONDS.sleep(Math.max(POLL_MIN.toNanos(), Math.min(POLL_MAX.toNanos(), waited / POLL_DIVISOR)));
+        }
+    }
+}

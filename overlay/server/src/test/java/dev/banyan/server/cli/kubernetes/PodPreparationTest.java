@@ -1,0 +1,177 @@
+package dev.banyan.server.cli.kubernetes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.server.issuer.IssuerDirectory;
+import java.util.Map;
+import dev.banyan.overlay.enrol.Declaration;
+import java.util.Optional;
+import dev.banyan.overlay.enrol.IssuerLocation;
+import java.time.Instant;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import java.util.HashMap;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.node.config.NodeConfig;
+import java.util.List;
+import java.time.Duration;
+import dev.banyan.server.cli.Console;
+import dev.banyan.overlay.enrol.JoinToken;
+import java.nio.file.Files;
+import org.junit.jupiter.api.io.TempDir;
+import dev.banyan.tree.config.Section;
+import dev.banyan.overlay.enrol.EnrolResponse;
+import java.io.IOException;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+
+class PodPreparationTest {
+    private static final String ISSUER = "b-core-0";
+
+    @TempDir
+    Path directory;
+
+    private final Map<String, ObjectNode> objects = new HashMap<>();
+    private final KubernetesApi api = new KubernetesApi() {
+        @Override
+        public ObjectNode get(String path) {
+            return objects.getOrDefault(path, JsonNodeFactory.instance.objectNode());
+        }
+
+        @Override
+        public void replace(String path, ObjectNode object) {
+            objects.put(path, object);
+        }
+    };
+
+    @Test
+    void aNewPodWaitsForTheIssuerAndThenGetsTheTokenOfItsRole() throws IOException {
+        assertThat(prepare("m1")).get().asString().contains("waiting for the pod b-core-0");
+
+        assertThat(prepare(ISSUER)).isEmpty();
+
+        assertThat(issuer().token(token("m1").id()).orElseThrow().terms()).isEqualTo(new TokenEntry.Terms(0, false, List.of(), true, List.of(ISSUER)));
+        assertThat(issuer().token(token("b-core-1").id()).orElseThrow().terms()).isEqualTo(new TokenEntry.Terms(0, true, List.of("b-core-*"), true, List.of(ISSUER)));
+    }
+
+    @Test
+    void aRestartKeepsTheTokensUnlessTheyWereDeleted() throws IOException {
+        prepare(ISSUER);
+        JoinToken core = token("b-core-1");
+        JoinToken edge = token("m1");
+        issuer().deleteToken(edge.id());
+
+        prepare(ISSUER);
+
+        assertThat(token("b-core-1")).isEqualTo(core);
+        assertThat(issuer().hasToken(token("m1"))).isTrue();
+        assertThat(issuer().hasToken(edge)).isFalse();
+    }
+
+    @Test
+    void aReinstallationOnTheSameVolumeInvalidatesTheTokensAndKeepsTheIdentities() throws IOException {
+        prepare(ISSUER);
+        JoinToken former = token("m1");
+        enrol("m1", former.issuer());
+        objects.clear();
+
+        prepare(ISSUER);
+
+        assertThat(issuer().hasToken(token("m1"))).isTrue();
+        assertThat(issuer().hasToken(former)).isFalse();
+        assertThat(pod("m1").identity().exists()).isTrue();
+    }
+
+    @Test
+    void anIssuerThatHasLostItsVolumeCreatesNoSecondCluster() throws IOException {
+        prepare(ISSUER);
+        RecursiveDelete.delete(directory.resolve(ISSUER));
+
+        assertThat(prepare(ISSUER)).get().asString().contains("banyan ca restore");
+        assertThat(issuer().exists()).isFalse();
+    }
+
+    @Test
+    void theIdentityOfADeletedClusterIsDiscarded() throws IOException {
+        prepare(ISSUER);
+        enrol("m1", token("m1").issuer());
+        objects.clear();
+        RecursiveDelete.delete(directory.resolve(ISSUER));
+        prepare(ISSUER);
+
+        assertThat(issuer().hasToken(token("m1"))).isTrue();
+        assertThat(pod("m1").identity().exists()).isFalse();
+    }
+
+    @Test
+    void anIdentitySurvivesAMoveOfTheIssuer() throws IOException {
+        prepare(ISSUER);
+        enrol("m1", new IssuerLocation(token("m1").issuer().addresses(), "ab".repeat(32)));
+
+        assertThat(prepare("m1")).isEmpty();
+        assertThat(pod("m1").identity().exists()).isTrue();
+    }
+
+    @Test
+    void aMemberWaitsForAnEmptySecretOnlyWhileTheIssuerIsDown() throws IOException {
+        prepare(ISSUER);
+        objects.clear();
+        try (ServerSocket running = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+            enrol("b-core-1", issuer().at(List.of("127.0.0.1:" + running.getLocalPort())));
+
+            assertThat(prepare("b-core-1")).isEmpty();
+        }
+        assertThat(prepare("b-core-1")).isPresent();
+    }
+
+    @Test
+    void anInstallationWithManualSecretsGetsNoFurtherTokens() throws IOException {
+        prepare(ISSUER);
+        Files.writeString(pod(ISSUER).operatorToken(), "manual");
+        objects.clear();
+
+        prepare(ISSUER);
+
+        assertThat(issuer().tokens()).isEmpty();
+        assertThat(prepare("m1")).get().asString().contains("your token Secret");
+        Files.writeString(pod("m1").operatorToken(), "manual");
+        assertThat(prepare("m1")).isEmpty();
+        assertThat(tokenFile("m1")).hasContent("manual");
+    }
+
+    private Pod pod(String name) throws IOException {
+        Path home = Files.createDirectories(directory.resolve(name));
+        Path config = Files.writeString(home.resolve("mounted.conf"),
+                "banyan { name = %s, state-directory = \"%s/state\", link { host = 127.0.0.1, port = 7360 } }".formatted(name, home));
+        return new Pod(config, home.resolve("state"), name, name.contains("core"), "shop", "ns", "m1", "", new Pod.Workload("b-core", false),
+                new Pod.Workload("b-edge", false), home.resolve("operator-token"), home, false);
+    }
+
+    private Optional<String> prepare(String name) throws IOException {
+        return PodCommand.prepare(pod(name), api, Console.silent());
+    }
+
+    private IssuerDirectory issuer() throws IOException {
+        return IssuerDirectory.in(pod(ISSUER).state());
+    }
+
+    private JoinToken token(String name) throws IOException {
+        assertThat(prepare(name)).isEmpty();
+        return JoinToken.read(tokenFile(name));
+    }
+
+    private Path tokenFile(String name) throws IOException {
+        return Path.of(NodeConfig.raw(pod(name).output().resolve("pod.conf")).getString("banyan.join.token-file"));
+    }
+
+    private void enrol(String name, IssuerLocation location) throws IOException {
+        IdentityDirectory identity = pod(name).identity();
+        Declaration declaration = Declaration.of("", Section.at(NodeConfig.raw(pod(name).config()), "banyan"));
+        Instant now = Instant.now();
+        identity.store(name, new EnrolResponse.Granted(issuer().issueOwn(name, identity.keys().getPublic(), declaration, Duration.ofDays(1), now),
+                List.of(issuer().ca().read().certificate()), "shop", List.of(), location.addresses(), now, List.of()), location, declaration);
+    }
+}
