@@ -235,6 +235,9 @@ public interface AdminBackend {
     /** Returns the result of the health check. */
     CompletionStage<Health> health();
 
+    /** Completes when the node's actors have responded, whether or not the node is in its cluster. */
+    CompletionStage<Health> liveness();
+
     /**
      * Reloads the configuration and applies the settings that need no restart. If the configuration is invalid, nothing
      * changes and the stage fails with an {@link dev.banyan.overlay.OverlayException}.

@@ -551,6 +551,11 @@ final class NodeAdmin implements AdminBackend {
         });
     }
 
+    @Override
+    public CompletionStage<Health> liveness() {
+        return node.cluster().thenApply(any -> new Health(true, List.of()));
+    }
+
     /** Runs on its own thread, because it reads files and tests certificates. */
     @Override
     public CompletionStage<ReloadReport> reload() {

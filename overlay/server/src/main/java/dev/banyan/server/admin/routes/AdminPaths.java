@@ -8,7 +8,7 @@ final class AdminPaths {
     private static final String TRANSFER = "/v1/transfers/SOURCE/INCARNATION/NUMBER";
 
     /** GET, without a token. */
-    static final List<String> PUBLIC = List.of("/health", "/console");
+    static final List<String> PUBLIC = List.of("/health", "/live", "/console");
 
     /** GET, with either token. */
     static final List<String> READ_ONLY = List.of(

@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.server.admin.json.Health;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segments;
 
@@ -132,10 +133,14 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route health() {
+        return concat(probe("health", backend::health), probe("live", backend::liveness));
+    }
+
+    private Route probe(String name, Supplier<CompletionStage<Health>> check) {
         return path(
-                "health",
+                name,
                 () -> get(() -> withoutParameters(() -> completeWithFuture(respond(
-                        backend.health(),
+                        check.get(),
                         health -> Responses.json(
                                 health.ok() ? StatusCodes.OK : StatusCodes.SERVICE_UNAVAILABLE, health))))));
     }

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
-/** Serves {@code GET /metrics} and {@code GET /health} without authentication, so that the admin API can stay on loopback. Thread-safe. */
+/** Serves {@code GET /metrics}, {@code /health} and {@code /live} without authentication, so that the admin API can stay on loopback. Thread-safe. */
 public final class MetricsServer implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final HttpLimits LIMITS = new HttpLimits(32, 2, 8192, TIMEOUT, Duration.ofMinutes(2), TIMEOUT);
@@ -67,7 +67,8 @@ public final class MetricsServer implements AutoCloseable {
                     Health health = await(backend.health());
                     respond(exchange, health.ok() ? 200 : 503, "application/json", Responses.bytes(health));
                 }
-                default -> error(exchange, 404, "this port serves only GET /metrics and GET /health");
+                case "/live" -> respond(exchange, 200, "application/json", Responses.bytes(await(backend.liveness())));
+                default -> error(exchange, 404, "this port serves only GET /metrics, GET /health and GET /live");
             }
         } catch (CompletionException e) {
             error(exchange, 503, "the node did not respond in time");

@@ -69,7 +69,7 @@ class AdminApiPageTest {
         assertThat(status(row, "wrong") == 401).isEqualTo(!row.access().equals("none"));
         assertThat(status(row, READ_TOKEN) == 403).isEqualTo(row.access().matches("admin|topic"));
         assertThat(status(row, TOPIC_TOKEN) != 403)
-                .isEqualTo(row.access().equals("topic") || row.path().equals("/health"));
+                .isEqualTo(row.access().equals("topic") || row.path().matches("/health|/live"));
     }
 
     @Test

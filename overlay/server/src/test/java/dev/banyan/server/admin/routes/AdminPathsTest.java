@@ -55,6 +55,12 @@ class AdminPathsTest {
     }
 
     @Test
+    void isLiveWhileItIsNotHealthy() throws Exception {
+        node.backend.health = new Health(false, List.of("it has no parent"));
+        assertThat(node.send(node.request("/live")).statusCode()).isEqualTo(200);
+    }
+
+    @Test
     void tellsItsStatus() throws Exception {
         assertReport(node.get("/v1/status"), FakeBackend.STATUS);
         assertThat(node.backend.calls).containsExactly("status");

@@ -511,6 +511,11 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
+    public CompletionStage<Health> liveness() {
+        return CompletableFuture.completedFuture(new Health(true, List.of()));
+    }
+
+    @Override
     public CompletionStage<ReloadReport> reload() {
         calls.add("reload");
         return CompletableFuture.completedFuture(RELOADED);
