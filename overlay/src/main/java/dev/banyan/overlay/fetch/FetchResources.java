@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch;
 
+import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.cache.CacheMigration;
@@ -30,6 +31,7 @@ public final class FetchResources implements AutoCloseable {
     private final CompletableFuture<Void> migration;
     private final FetchWiring wiring;
     private @Nullable Origin origin;
+    private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
 
     /** @param name of the node, for its threads */
     public FetchResources(OriginSettings settings, String name) {
@@ -64,7 +66,7 @@ public final class FetchResources implements AutoCloseable {
         Origin known = origin;
         if (known == null) {
             try {
-                known = Origin.of(settings);
+                known = Origin.of(settings.withTls(server -> registryTls.of(server)));
             } catch (NoClassDefFoundError e) {
                 throw new OverlayException(
                         "downloads need Apache HttpClient 5, but the class path lacks " + e.getMessage()
@@ -74,6 +76,11 @@ public final class FetchResources implements AutoCloseable {
             origin = known;
         }
         return known;
+    }
+
+    /** Sets the certificates of mirrored registries, for new connections. */
+    public void useRegistryTls(TlsFiles.Source source) {
+        registryTls = source;
     }
 
     public OriginSettings settings() {

@@ -69,7 +69,8 @@ class FetchesTest {
                         1 << 20,
                         1 << 20,
                         Duration.ZERO,
-                        OriginSettings.defaults().http()),
+                        OriginSettings.defaults().http(),
+                        OriginSettings.defaults().tls()),
                 "a");
         fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources, PatchHandler.Offers.NONE);
     }

@@ -190,6 +190,11 @@ public final class Section {
                 file -> true);
     }
 
+    /** As {@link #optionalPath(String)}, for an advanced setting. */
+    public Optional<Path> optionalPath(String key, String otherwise) {
+        return or(key, otherwise).optionalPath(key);
+    }
+
     /** A list of texts, perhaps empty. */
     public List<String> texts(String key) {
         return List.copyOf(read(

@@ -404,7 +404,7 @@ class PackageDirectionTest {
                 Part.of("overlay.fetch.core", "overlay.bulk.coordinator", "overlay.bulk.transfer", "tree.protocol"),
                 Part.of("overlay.fetch.origin.core"),
                 Part.of("overlay.recipients", "overlay"),
-                Part.of("overlay.fetch.origin", "overlay", "overlay.fetch.origin.core", "tree.config"),
+                Part.of("overlay.fetch.origin", "overlay", "overlay.fetch.origin.core", "overlay.security", "tree.config"),
                 Part.of(
                         "overlay.fetch.cache",
                         "overlay.bulk.disk",
@@ -417,6 +417,7 @@ class PackageDirectionTest {
                         "overlay.admission",
                         "overlay.deploy",
                         "server.http",
+                        "overlay.security",
                         "overlay.fetch..",
                         "tree.config"),
                 Part.of(

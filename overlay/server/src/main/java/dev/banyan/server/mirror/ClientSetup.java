@@ -41,7 +41,6 @@ public final class ClientSetup {
     private final Optional<Path> caFile;
     private final Path etc;
     private final List<String> lines = new ArrayList<>();
-    private final Map<Path, String> hostsFiles = new LinkedHashMap<>();
 
     private ClientSetup(MirrorSettings settings, Optional<Path> caFile, Path etc) {
         this.settings = settings;
@@ -53,7 +52,7 @@ public final class ClientSetup {
      * Returns the lines of all files. A comment with its path precedes each file.
      *
      * @param caFile the additional certificate authorities that the node trusts; the client needs them when it bypasses the mirror
-     * @param etc the machine's {@code /etc}, which is searched for certificates that the client uses already
+     * @param etc the machine's {@code /etc}, which is searched for the settings that the client has already
      */
     public static List<String> of(Client client, MirrorSettings settings, Optional<Path> caFile, Path etc) {
         ClientSetup setup = new ClientSetup(settings, caFile, etc);
@@ -69,13 +68,6 @@ public final class ClientSetup {
         return List.copyOf(setup.lines);
     }
 
-    /** Returns the content of each {@code hosts.toml} below containerd's {@code config_path}. */
-    public static Map<Path, String> containerdFiles(MirrorSettings settings, Optional<Path> caFile, Path directory) {
-        ClientSetup setup = new ClientSetup(settings, caFile, directory);
-        setup.hostsFiles(directory);
-        return setup.hostsFiles;
-    }
-
     private void add(String... more) {
         lines.addAll(List.of(more));
     }
@@ -89,87 +81,35 @@ public final class ClientSetup {
         hostsFiles(directory);
         add(
                 "# For Kubernetes, set this in the registry section of the CRI plugin in config.toml:",
-                "#   config_path = " + quoted(directory),
+                "#   config_path = " + Toml.quoted(directory),
                 "# Remove any registry.mirrors from that section: containerd refuses to have both.");
     }
 
     private void hostsFiles(Path directory) {
-        if (settings.port() == 0) {
-            settings.ports().forEach((port, registry) -> hostsFile(directory, registry, port));
-        } else {
-            settings.registries().values().forEach(registry -> hostsFile(directory, registry, settings.port()));
-            settings.ports().forEach((port, registry) -> {
-                if (!settings.registries().containsKey(registry.name())) {
-                    hostsFile(directory, registry, port);
-                }
-            });
-        }
+        settings.containerdPorts().forEach((registry, port) -> {
+            try {
+                hostsFile(HostsPlan.of(new HostsDirectory(directory), registry, port));
+            } catch (IOException e) {
+                add("# No file for " + registry.name() + ": " + ContainerdSetup.reason(e), "");
+            }
+        });
         add(
-                "# Each file replaces the _default directory, and any *.crt, *.cert and *.key files, for its registry.",
-                "# Carry over what you need from them, such as ca = \"PATH\" below the server line.");
+                "# The files include the settings that apply on this machine. Pulls fail if a path in them does not exist.",
+                "# 'banyan mirror setup containerd --write " + directory + "' writes them, and --undo reverts that.");
     }
 
-    private void hostsFile(Path directory, Registry registry, int port) {
-        String folder = registry.name().replaceFirst(":(\\d+)$", "_$1_");
-        Path file = directory.resolve(folder).resolve("hosts.toml");
-        add("# " + file);
-        int first = lines.size();
-        add("server = \"" + registry.base() + "\"");
-        if (registry.hasApiPath()) {
-            add("override_path = true");
+    private void hostsFile(HostsPlan plan) throws IOException {
+        if (plan.hasMirror()) {
+            add("# The mirror of " + plan.registry().name() + " is already in " + plan.source().file(), "");
+            return;
         }
-        if (registry.usesTls()) {
-            // containerd reads the first of these that exists.
-            certificates(Stream.of(folder, registry.name(), "_default")
-                    .map(directory::resolve)
-                    .filter(Files::isDirectory)
-                    .findFirst()
-                    .map(this::list)
-                    .orElse(List.of()));
-        }
-        add(
-                "",
-                "[host.\"http://127.0.0.1:" + port + "\"]",
-                "  capabilities = [\"pull\", \"resolve\"]",
-                "  dial_timeout = \"1s\"",
-                "");
-        hostsFiles.put(file, String.join("\n", lines.subList(first, lines.size())));
-    }
-
-    /** containerd finds certificates by their extension only while there is no hosts.toml. */
-    private void certificates(List<Path> present) {
-        List<String> authorities = Stream.concat(
-                        present.stream().filter(file -> file.toString().endsWith(".crt")),
-                        caFile.map(Path::toAbsolutePath).stream())
-                .distinct()
-                .map(ClientSetup::quoted)
-                .toList();
-        if (!authorities.isEmpty()) {
-            add("ca = " + authorities);
-        }
-        String pairs = present.stream()
-                .filter(file -> file.toString().endsWith(".cert"))
-                .map(certificate -> {
-                    Path key = Path.of(certificate.toString().replaceFirst("\\.cert$", ".key"));
-                    return "[" + quoted(certificate) + ", " + (present.contains(key) ? quoted(key) : "\"\"") + "]";
-                })
-                .collect(Collectors.joining(", "));
-        if (!pairs.isEmpty()) {
-            add("client = [" + pairs + "]");
-        }
-    }
-
-    private List<Path> list(Path directory) {
-        try (Stream<Path> files = Files.list(directory)) {
-            return files.sorted().toList();
-        } catch (IOException e) {
-            add("# Cannot read " + directory + "; run this command as root to include the certificates there.");
-            return List.of();
-        }
-    }
-
-    private static String quoted(Path path) {
-        return "\"" + path.toString().replace("\\", "\\\\").replace("\"", "\\\"") + "\"";
+        Optional<Path> ca = caFile.filter(file -> plan.registry().usesTls()).map(Path::toAbsolutePath);
+        List<Path> authorities = Stream.concat(plan.tls().authorities().stream(), ca.stream()).distinct().toList();
+        String text = plan.fallback(ca).withFirstHost(plan.entry("", authorities));
+        add("# " + plan.target().file());
+        text.lines().forEach(this::add);
+        plan.notes().forEach(note -> add("# Note: " + note));
+        add("");
     }
 
     /** Docker uses mirrors for Docker Hub only, and does not name the registry to them. */

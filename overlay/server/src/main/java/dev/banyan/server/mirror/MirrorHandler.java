@@ -77,7 +77,11 @@ final class MirrorHandler implements HttpHandler {
 
     /** Prevents DNS rebinding: a web page can make its own host name resolve to this address. */
     static boolean isAddressedAsLoopback(HttpExchange exchange) {
-        return LOOPBACK.matcher(exchange.header("Host").orElse("")).matches();
+        return isLoopback(exchange.header("Host").orElse(""));
+    }
+
+    static boolean isLoopback(String authority) {
+        return LOOPBACK.matcher(authority).matches();
     }
 
     static boolean isFromNode(HttpExchange exchange) {

@@ -62,6 +62,7 @@ public final class MirrorServer implements AutoCloseable {
             FetchResources origins,
             Function<String, List<ServedImage>> pushed) {
         MirrorServer mirror = new MirrorServer();
+        origins.useRegistryTls(settings.tls());
         if (settings.isOn()) {
             Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
             Map<Registry, RegistryClient> known = new ConcurrentHashMap<>();

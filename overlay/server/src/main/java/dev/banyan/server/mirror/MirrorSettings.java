@@ -1,5 +1,8 @@
 package dev.banyan.server.mirror;
 
+import java.util.Comparator;
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import java.nio.file.Path;
 import dev.banyan.tree.config.Section;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +24,7 @@ import org.slf4j.LoggerFactory;
  * @param withoutOrigin whether cached content and the last known digests of tags are served during a registry outage
  * @param http the origins of the HTTP mirror, by port
  * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
+ * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
  */
 public record MirrorSettings(
         int port,
@@ -28,7 +32,8 @@ public record MirrorSettings(
         SortedMap<Integer, Registry> ports,
         boolean withoutOrigin,
         SortedMap<Integer, MirroredOrigin> http,
-        List<String> pushedNames) {
+        List<String> pushedNames,
+        Optional<Path> hostsDirectory) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
@@ -68,7 +73,8 @@ public record MirrorSettings(
             }
         }
         return new MirrorSettings(
-                port, registries, ports, section.flag("serve-without-origin", false), http, pushedNames);
+                port, registries, ports, section.flag("serve-without-origin", false), http, pushedNames,
+                section.optionalPath("hosts-directory", ""));
     }
 
     private static <T> SortedMap<Integer, T> byPort(
@@ -100,6 +106,23 @@ public record MirrorSettings(
         return Stream.concat(registries.values().stream(), ports.values().stream())
                 .filter(registry -> registry.name().equals(name))
                 .findFirst();
+    }
+
+    /** The certificates that containerd has for the mirrored registries. */
+    public TlsFiles.Source tls() {
+        return hostsDirectory
+                .<TlsFiles.Source>map(root -> new RegistryCertificates(new HostsDirectory(root), containerdPorts().keySet()))
+                .orElse(server -> TlsFiles.NONE);
+    }
+
+    /** The port at which containerd finds each registry. */
+    SortedMap<Registry, Integer> containerdPorts() {
+        SortedMap<Registry, Integer> found = new TreeMap<>(Comparator.comparing(Registry::name));
+        if (port > 0) {
+            registries.values().forEach(registry -> found.put(registry, port));
+        }
+        ports.forEach((own, registry) -> found.putIfAbsent(registry, own));
+        return found;
     }
 
     /** The ports of the registry mirror. */

@@ -72,7 +72,11 @@ class ClientSetupTest {
     @Test
     void containerdFallsBackToTheSameProjectAsTheMirrorUses() {
         assertThat(setup(ClientSetup.Client.CONTAINERD, "\"docker.io=https://harbor.test/v2/hub\"", ""))
-                .contains("/docker.io/hosts.toml\nserver = \"https://harbor.test/v2/hub\"\noverride_path = true\n");
+                .containsSubsequence(
+                        "/docker.io/hosts.toml\n[host.\"http://127.0.0.1:5000\"]",
+                        "[host.\"https://harbor.test/v2/hub\"]\n  override_path = true\n")
+                .as("pushes still go to the registry")
+                .doesNotContain("server =");
     }
 
     @Test

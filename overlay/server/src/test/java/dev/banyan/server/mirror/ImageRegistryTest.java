@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -97,7 +98,7 @@ class ImageRegistryTest {
     private ImageRegistry registry(String reference, Map<String, String> headers) {
         Registry registry = Registry.parse(server.uri("").toString());
         MirrorSettings settings = new MirrorSettings(
-                0, new TreeMap<>(), new TreeMap<>(Map.of(5000, registry)), false, new TreeMap<>(), List.of());
+                0, new TreeMap<>(), new TreeMap<>(Map.of(5000, registry)), false, new TreeMap<>(), List.of(), Optional.empty());
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),

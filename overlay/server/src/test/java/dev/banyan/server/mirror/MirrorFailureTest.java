@@ -160,7 +160,8 @@ class MirrorFailureTest {
                 new TreeMap<>(Map.of(port, Registry.parse(url))),
                 withoutOrigin,
                 new TreeMap<>(),
-                List.of());
+                List.of(),
+                Optional.empty());
         GroupDownloads downloads = new GroupDownloads() {
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {

@@ -88,12 +88,14 @@ final class ApacheTransport implements HttpTransport {
 
     /** One request, on the thread that sends it. The library's resolver has no other way to learn the checked addresses. */
     private static final class Exchange {
+        final HttpUrl url;
         final Routes.Route route;
         /** The connection that carried the request; null if it was not sent, as when a proxy refuses the tunnel. */
         @Nullable
         HttpClientConnection connection;
 
-        Exchange(Routes.Route route) {
+        Exchange(HttpUrl url, Routes.Route route) {
+            this.url = url;
             this.route = route;
         }
     }
@@ -102,14 +104,14 @@ final class ApacheTransport implements HttpTransport {
 
     private final CloseableHttpClient client;
 
-    ApacheTransport(HttpSettings settings) {
-        this(settings, () -> new Socket(Proxy.NO_PROXY));
+    ApacheTransport(HttpSettings settings, TlsFiles.Source servers) {
+        this(settings, servers, () -> new Socket(Proxy.NO_PROXY));
     }
 
     /** With a source of unconnected sockets. */
-    ApacheTransport(HttpSettings settings, Supplier<Socket> sockets) {
+    ApacheTransport(HttpSettings settings, TlsFiles.Source servers, Supplier<Socket> sockets) {
         this.client = HttpClients.custom()
-                .setConnectionManager(pool(new OriginTrust(settings), sockets))
+                .setConnectionManager(pool(new OriginTrust(settings, servers), sockets))
                 .setRoutePlanner(new ProxyPlanner())
                 .setRequestExecutor(new RecordingExecutor())
                 .setRetryStrategy(new StaleConnectionRetry())
@@ -124,7 +126,7 @@ final class ApacheTransport implements HttpTransport {
     private static PoolingHttpClientConnectionManager pool(OriginTrust trust, Supplier<Socket> sockets) {
         // The JDK's own check of host names rejects those with an underscore.
         TlsSocketStrategy tls = (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
-                        trust.context(), HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier())
+                        trust.context(CURRENT.get().url), HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier())
                 .upgrade(socket, host, port, attachment, context);
         PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
                 new DefaultHttpClientConnectionOperator(
@@ -162,7 +164,7 @@ final class ApacheTransport implements HttpTransport {
                 .setResponseTimeout(Timeout.of(timeout))
                 .setProtocolUpgradeEnabled(false)
                 .build());
-        Exchange exchange = new Exchange(route);
+        Exchange exchange = new Exchange(url, route);
         CURRENT.set(exchange);
         // The timeout applies to each read, so an origin could trickle its headers for ever.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();

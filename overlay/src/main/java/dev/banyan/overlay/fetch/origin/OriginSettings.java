@@ -13,9 +13,10 @@ import java.util.Optional;
  * @param bytesMax size limit of the cache
  * @param segmentBytes the unit in which content that does not fit into the cache is shared; 1 MiB to 1 GiB
  * @param reuseAuthorization how long the registry mirror reuses the check of a blob request; zero to 60 s
+ * @param tls the CAs and client certificates of single servers
  */
 public record OriginSettings(
-        Optional<Path> directory, long bytesMax, int segmentBytes, Duration reuseAuthorization, HttpSettings http) {
+        Optional<Path> directory, long bytesMax, int segmentBytes, Duration reuseAuthorization, HttpSettings http, TlsFiles.Source tls) {
     private static final String KEPT_IN_STATE = "content";
 
     /**
@@ -29,7 +30,14 @@ public record OriginSettings(
                 section.bytesBetween(0, Long.MAX_VALUE, "limit"),
                 (int) section.bytesBetween(1 << 20, 1 << 30, "segment-size", 64 << 20),
                 section.durationBetween(Duration.ZERO, Duration.ofSeconds(60), "reuse-authorization", Duration.ZERO),
-                HttpSettings.from(section, System.getenv()));
+                HttpSettings.from(section, System.getenv()),
+                new TlsFiles.Directory(section.optionalPath("certificates-directory", "")));
+    }
+
+    /** Returns these settings with further certificates of single servers. */
+    public OriginSettings withTls(TlsFiles.Source more) {
+        return new OriginSettings(
+                directory, bytesMax, segmentBytes, reuseAuthorization, http, server -> tls.of(server).and(more.of(server)));
     }
 
     /** Reads only the cache directory. */

@@ -1,5 +1,9 @@
 package dev.banyan.overlay.fetch.origin;
 
+import java.util.LinkedHashMap;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.security.PemFile;
+import java.util.Map;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -29,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The CAs that origins are verified against: those of the JVM, of the operating system, and of {@code banyan.origin.ca-file}. The files are
- * read again when they change. Blocking; any thread.
+ * The CAs that origins are verified against: those of the JVM, of the operating system, and of {@code banyan.origin.ca-file}, and each server's
+ * own {@link TlsFiles}. The files are read again when they change. Blocking; any thread.
  */
 final class OriginTrust {
     private static final Logger LOG = LoggerFactory.getLogger(OriginTrust.class);
@@ -44,31 +48,48 @@ final class OriginTrust {
     private static final Pattern PEM = Pattern.compile("-----BEGIN CERTIFICATE-----[^-]*-----END CERTIFICATE-----");
     private static final int FILE_BYTES_MAX = 8 << 20;
 
-    private final HttpSettings settings;
-    private List<Long> loadedTimes = List.of();
-    private @Nullable SSLContext loaded;
+    /** Servers without files of their own share one context. */
+    private static final int CONTEXTS_MAX = 64;
 
-    OriginTrust(HttpSettings settings) {
+    private record Loaded(List<Long> times, SSLContext context) {}
+
+    private final HttpSettings settings;
+    private final TlsFiles.Source servers;
+    private final Map<TlsFiles, Loaded> contexts = new LinkedHashMap<>();
+
+    OriginTrust(HttpSettings settings, TlsFiles.Source servers) {
         this.settings = settings;
+        this.servers = servers;
     }
 
     /** @throws OriginException if the CA file cannot be used */
-    synchronized SSLContext context() throws OriginException {
-        List<Long> times = Stream.of(SYSTEM_BUNDLES, settings.caFile().stream().toList(), settings.caDirectories())
+    synchronized SSLContext context(HttpUrl server) throws OriginException {
+        TlsFiles own = servers.of(server);
+        List<Long> times = Stream.of(
+                        SYSTEM_BUNDLES, settings.caFile().stream().toList(), settings.caDirectories(), own.paths())
                 .flatMap(List::stream)
-                .map(path -> path.toFile().lastModified())
+                .map(path -> Files.isReadable(path) ? path.toFile().lastModified() : -1)
                 .toList();
-        SSLContext context = loaded;
-        if (context == null || !times.equals(loadedTimes)) {
-            context = load();
-            loaded = context;
-            loadedTimes = times;
+        Loaded loaded = contexts.get(own);
+        if (loaded == null || !times.equals(loaded.times())) {
+            loaded = new Loaded(times, load(server, own));
+            contexts.put(own, loaded);
+            if (contexts.size() > CONTEXTS_MAX) {
+                contexts.remove(contexts.keySet().iterator().next());
+            }
         }
-        return context;
+        return loaded.context();
     }
 
-    private SSLContext load() throws OriginException {
+    private SSLContext load(HttpUrl server, TlsFiles own) throws OriginException {
         Set<Certificate> trusted = new LinkedHashSet<>();
+        for (Path file : own.authorities()) {
+            try {
+                trusted.addAll(read(file));
+            } catch (IOException | CertificateException e) {
+                LOG.warn("connecting to {} without the CA file {}: {}", server.authority(), file, e.toString());
+            }
+        }
         if (settings.caFile().isPresent()) {
             trusted.addAll(readRequired(settings.caFile().get()));
         }
@@ -93,11 +114,35 @@ final class OriginTrust {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(keyManagers(), trustManagers(store), null);
+            context.init(own.clients().isEmpty() ? keyManagers() : keyManagers(server, own), trustManagers(store), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new OriginException(OriginException.Kind.PERMANENT, "cannot set up TLS for origins: " + e, e);
         }
+    }
+
+    private static KeyManager[] keyManagers(HttpUrl server, TlsFiles own) throws GeneralSecurityException, IOException {
+        char[] password = new char[0];
+        KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+        store.load(null, null);
+        for (TlsFiles.ClientCertificate client : own.clients()) {
+            try {
+                store.setKeyEntry(
+                        "client-" + store.size(),
+                        PemFile.read(client.key()).key(),
+                        password,
+                        read(client.certificate()).toArray(Certificate[]::new));
+            } catch (IOException | GeneralSecurityException e) {
+                LOG.warn(
+                        "connecting to {} without the client certificate {}: {}",
+                        server.authority(),
+                        client.certificate(),
+                        e.toString());
+            }
+        }
+        KeyManagerFactory factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+        factory.init(store, password);
+        return factory.getKeyManagers();
     }
 
     /** The client certificate that {@code javax.net.ssl.keyStore} names, which only the JVM's default context reads by itself. */

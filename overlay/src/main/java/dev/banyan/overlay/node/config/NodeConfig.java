@@ -153,6 +153,7 @@ public final class NodeConfig {
         NodeSettings.from(Section.at(named, ROOT, defaults::put));
         new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
         // Read by the standalone node, which the library does not know.
+        defaults.put(ROOT + ".mirror.hosts-directory", "");
         defaults.put(ROOT + ".mirror.pushed-names", List.of());
         defaults.put(ROOT + ".admin.subscriber-limit", TopicSettings.HTTP_SUBSCRIBER_LIMIT);
         defaults.put(ROOT + ".admin.topic-tokens-file", "");

@@ -159,7 +159,7 @@ class RoutesTest {
     void everyCheckedAddressIsTriedAndTheNameIsNotResolvedAgain() {
         List<String> attempts = new ArrayList<>();
         HttpSettings settings = TestSettings.http("", Map.of());
-        ApacheTransport neverConnects = new ApacheTransport(settings, () -> new Socket() {
+        ApacheTransport neverConnects = new ApacheTransport(settings, server -> TlsFiles.NONE, () -> new Socket() {
             @Override
             public void connect(SocketAddress endpoint, int timeout) throws IOException {
                 attempts.add(((InetSocketAddress) endpoint).getAddress().getHostAddress());

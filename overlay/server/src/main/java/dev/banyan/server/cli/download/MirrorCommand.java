@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import dev.banyan.server.mirror.ContainerdSetup;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
@@ -33,8 +34,6 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"banyan mirror setup containerd"})
 public final class MirrorCommand {
-    private static final String MARKER = "# Written by 'banyan mirror setup', which replaces this file.\n";
-
     private final Console console;
 
     MirrorCommand(Console console) {
@@ -45,7 +44,7 @@ public final class MirrorCommand {
             name = "setup",
             description = {
                 "Print the mirror configuration for a client.",
-                "Prints the files or variables that the client needs, and writes nothing without --write. The"
+                "Prints the files or variables that the client needs, and writes nothing without --write or --undo. The"
                         + " node does not have to be running."
             },
             footer = {"banyan mirror setup containerd", "banyan mirror setup podman --node /etc/banyan/node.conf"})
@@ -64,9 +63,24 @@ public final class MirrorCommand {
                             names = "--write",
                             paramLabel = "DIR",
                             description =
-                                    "For containerd: write the files into this directory, usually /etc/containerd/certs.d, instead of printing them. Files of other programs are kept.")
+                                    "For containerd: write the files into this directory, usually /etc/containerd/certs.d, instead of printing them. Existing settings stay in effect.")
                     @Nullable
-                    Path directory) {
+                    Path directory,
+            @Option(
+                            names = "--undo",
+                            paramLabel = "DIR",
+                            description =
+                                    "For containerd: remove what --write has added to this directory. Needs no node configuration.")
+                    @Nullable
+                    Path undone) {
+        if (undone != null) {
+            if (directory != null || client != ClientSetup.Client.CONTAINERD) {
+                throw new CommandFailedException(
+                        "--undo is supported only for containerd, and not together with --write", ExitCode.USAGE);
+            }
+            change(undone, ContainerdSetup::undo);
+            return;
+        }
         Section banyan = Section.at(NodeConfig.load(config, List.of()).config(), "banyan");
         MirrorSettings settings = MirrorSettings.from(banyan.section("mirror"));
         if (!client.pullsImages() && settings.http().isEmpty()) {
@@ -82,30 +96,23 @@ public final class MirrorCommand {
         if (directory == null) {
             ClientSetup.of(client, settings, caFile, Path.of("/etc")).forEach(console::print);
         } else if (client == ClientSetup.Client.CONTAINERD) {
-            write(ClientSetup.containerdFiles(settings, caFile, directory));
+            change(directory, setup -> setup.write(settings, caFile));
         } else {
             throw new CommandFailedException(
                     "--write is supported only for containerd, whose mirrors have files of their own", ExitCode.USAGE);
         }
     }
 
-    private void write(Map<Path, String> files) {
-        for (Map.Entry<Path, String> file : files.entrySet()) {
-            Path path = file.getKey();
-            try {
-                if (Files.exists(path)
-                        && !Files.readString(path, StandardCharsets.ISO_8859_1).startsWith(MARKER)) {
-                    console.error(
-                            "kept " + path + ", which Banyan has not written; that registry does not use the mirror");
-                } else {
-                    AtomicFile.at(Objects.requireNonNull(path.toAbsolutePath().getParent()))
-                            .createDirectories();
-                    AtomicFile.at(path).write(MARKER + file.getValue());
-                    console.print("wrote " + path);
-                }
-            } catch (IOException e) {
-                throw new CommandFailedException("cannot write " + path + ": " + e + "; run this as root", e);
-            }
+    private interface Change {
+        void apply(ContainerdSetup setup) throws IOException;
+    }
+
+    private void change(Path directory, Change change) {
+        try {
+            change.apply(new ContainerdSetup(directory, console::print, console::error));
+        } catch (IOException e) {
+            throw new CommandFailedException(
+                    ContainerdSetup.reason(e) + (Files.isWritable(directory) ? "" : "; run this as root"), e);
         }
     }
 }

@@ -107,7 +107,8 @@ public final class NodeOptions {
     /** The node's download settings, with the proxy and CA variables of this process. */
     public OriginSettings originSettings() {
         Section banyan = Section.at(settings().config(), "banyan");
-        return OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"));
+        return OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"))
+                .withTls(MirrorSettings.from(banyan.section("mirror")).tls());
     }
 
     /** Returns a client for the node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */

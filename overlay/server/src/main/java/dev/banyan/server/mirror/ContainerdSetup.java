@@ -1,0 +1,157 @@
+package dev.banyan.server.mirror;
+
+import java.util.List;
+import java.util.LinkedHashSet;
+import java.util.Optional;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashSet;
+import dev.banyan.overlay.security.SecretFiles;
+import java.util.ArrayList;
+import java.util.Base64;
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.security.PemFile;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+
+/** Adds the mirror to containerd's {@code config_path}, or removes it. Both are idempotent. Blocking; for one run. */
+public final class ContainerdSetup {
+    private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
+
+    private final HostsDirectory directory;
+    private final HostsWriter writer;
+    private final Consumer<String> changes;
+    private final Consumer<String> warnings;
+    private final List<String> failures = new ArrayList<>();
+
+    /** The consumers receive lines for the operator. */
+    public ContainerdSetup(Path root, Consumer<String> changes, Consumer<String> warnings) {
+        this(root, FileChannel::open, changes, warnings);
+    }
+
+    ContainerdSetup(Path root, AtomicFile.Opener opener, Consumer<String> changes, Consumer<String> warnings) {
+        this.directory = new HostsDirectory(root);
+        this.writer = new HostsWriter(directory.root(), opener);
+        this.changes = changes;
+        this.warnings = warnings;
+    }
+
+    /**
+     * Adds the mirror for the configured registries where that is safe, and removes it for all others.
+     *
+     * @param caFile the node's additional CAs, which are copied
+     * @throws IOException if a folder cannot be written, after all others have been
+     */
+    public void write(MirrorSettings settings, Optional<Path> caFile) throws IOException {
+        Set<Path> used = new HashSet<>();
+        settings.containerdPorts().forEach((registry, port) -> {
+            try {
+                HostsPlan plan = HostsPlan.of(directory, registry, port);
+                if (plan.hasMirror()) {
+                    changes.accept("kept " + plan.source().file() + ", which names the mirror already");
+                } else {
+                    add(plan, caFile.filter(file -> registry.usesTls()));
+                    used.add(plan.target().path());
+                }
+            } catch (IOException e) {
+                warnings.accept("kept the configuration of " + registry.name() + ", which does not use the mirror: " + reason(e));
+            }
+        });
+        restoreExcept(used);
+    }
+
+    /**
+     * Removes all that {@link #write} has added, also in earlier releases.
+     *
+     * @throws IOException if a folder cannot be restored, after all others have been
+     */
+    public void undo() throws IOException {
+        if (!restoreExcept(Set.of())) {
+            changes.accept("nothing to undo in " + directory.root());
+        }
+        writer.removeRoot();
+    }
+
+    private void add(HostsPlan plan, Optional<Path> caFile) throws IOException {
+        HostsFolder target = plan.target();
+        Path copy = target.path().resolve(HostsFolder.CA_COPY);
+        Set<String> authorities = new LinkedHashSet<>(caFile.map(this::certificates).orElse(List.of()));
+        HostsFile fallback = plan.fallback(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
+        plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));
+        String text = (plan.isGenerated() ? target.createdMark(fallback.text()) : "")
+                + fallback.withFirstHost(plan.entry(HostsFolder.ENTRY_MARK, authorities.isEmpty() ? List.of() : List.of(copy)));
+        try {
+            if (writer.write(target, text, String.join("", authorities), plan.source().file())) {
+                changes.accept("wrote " + target.file() + ": " + plan.mirror() + " is the first host of " + plan.registry().name());
+                if (!authorities.isEmpty()) {
+                    changes.accept("  its CA certificates are copied to " + copy);
+                }
+            } else {
+                changes.accept(target.file() + " is up to date");
+            }
+            plan.notes().forEach(note -> changes.accept("  " + note));
+        } catch (IOException e) {
+            failures.add("cannot write " + target.file() + ": " + reason(e));
+        }
+    }
+
+    /** Encodes anew, because the file may also hold a key, or have a form that containerd rejects. */
+    private List<String> certificates(Path file) {
+        List<String> blocks = new ArrayList<>();
+        try {
+            for (X509Certificate certificate : PemFile.readCertificates(file)) {
+                blocks.add("-----BEGIN CERTIFICATE-----\n" + PEM.encodeToString(certificate.getEncoded())
+                        + "\n-----END CERTIFICATE-----\n");
+            }
+        } catch (IOException | CertificateEncodingException e) {
+            warnings.accept(e.getMessage() + "; the mirror's entry lacks this CA");
+        }
+        return blocks;
+    }
+
+    private boolean restoreExcept(Set<Path> used) throws IOException {
+        writer.discardStaging();
+        boolean hasChanged = false;
+        for (Path path : directory.folders()) {
+            if (!used.contains(path)) {
+                hasChanged |= restore(path);
+            }
+        }
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join("; ", failures));
+        }
+        return hasChanged;
+    }
+
+    private boolean restore(Path path) {
+        HostsFolder folder;
+        try {
+            folder = HostsFolder.read(path);
+        } catch (IOException e) {
+            warnings.accept("kept " + path + ", which cannot be read: " + reason(e));
+            return false;
+        }
+        try {
+            if (folder.isLinked() || !writer.restore(folder)) {
+                return false;
+            }
+            changes.accept((folder.original().isPresent() ? "removed the mirror from " : "removed ")
+                    + (folder.isCreated() ? path : folder.file()));
+            return true;
+        } catch (IOException e) {
+            failures.add("cannot remove the mirror from " + folder.file() + ": " + reason(e));
+            return false;
+        }
+    }
+
+    /** Describes a failure, with the file that it concerns. */
+    public static String reason(IOException failure) {
+        return failure instanceof FileSystemException access
+                ? access.getFile() + ": " + SecretFiles.reason(failure)
+                : String.valueOf(failure.getMessage());
+    }
+}

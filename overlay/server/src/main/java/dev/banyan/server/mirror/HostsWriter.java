@@ -1,0 +1,124 @@
+package dev.banyan.server.mirror;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.List;
+import java.nio.file.LinkOption;
+import java.io.IOException;
+import java.nio.file.Path;
+import dev.banyan.overlay.durable.AtomicFile;
+import java.nio.file.Files;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+
+/**
+ * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would hide other
+ * folders, so folders appear and disappear by renaming; a CA file exists for as long as it is named. Blocking; one writer at a time.
+ */
+record HostsWriter(Path root, AtomicFile.Opener opener) {
+    /** No registry has this name. */
+    private static final String STAGING = ".banyan-staging";
+
+    /** An empty file in the root, and in each of its parents, if Banyan has created that directory. */
+    private static final String CREATED = ".banyan-created";
+
+    /**
+     * Writes a folder's files, and returns whether anything changed.
+     *
+     * @param model gives its owner and permissions to {@code hosts.toml}, which may contain passwords; need not exist
+     */
+    boolean write(HostsFolder folder, String text, String authorities, Path model) throws IOException {
+        boolean isNew = Files.notExists(folder.path());
+        Path place = isNew ? root.resolve(STAGING) : folder.path();
+        if (isNew) {
+            create(root);
+            discardStaging();
+            at(place).createDirectories();
+        }
+        Path copy = place.resolve(HostsFolder.CA_COPY);
+        boolean hasNewCopy = !authorities.isEmpty() && !(Files.exists(copy) && Files.readString(copy).equals(authorities));
+        if (hasNewCopy) {
+            at(copy).write(authorities);
+        }
+        boolean hasNewText = !folder.text().equals(Optional.of(text));
+        if (hasNewText) {
+            at(place.resolve(HostsFile.NAME)).withSetup(created -> copyAccess(model, created)).write(text);
+        }
+        if (isNew) {
+            at(folder.path()).moveFrom(place);
+        }
+        removeUnused(folder, text);
+        return hasNewCopy || hasNewText;
+    }
+
+    /** Removes Banyan's changes from a folder, and returns whether there were any. */
+    boolean restore(HostsFolder folder) throws IOException {
+        if (folder.isCreated()) {
+            discardStaging();
+            at(root.resolve(STAGING)).moveFrom(folder.path());
+            discardStaging();
+            return true;
+        }
+        if (folder.original().isPresent()) {
+            if (!folder.original().equals(folder.text())) {
+                // An edit within the mirror's table can leave a remainder that containerd would reject.
+                HostsFile.parse(folder.path(), folder.original().get());
+            }
+            return write(folder, folder.original().get(), "", folder.file());
+        }
+        boolean existed = folder.text().isPresent() && at(folder.file()).delete();
+        removeUnused(folder, "");
+        return existed;
+    }
+
+    private void removeUnused(HostsFolder folder, String text) throws IOException {
+        if (!text.contains(HostsFolder.CA_COPY)) {
+            at(folder.path().resolve(HostsFolder.CA_COPY)).delete();
+        }
+        at(folder.path().resolve(HostsFolder.CA_COPY + AtomicFile.TEMPORARY_SUFFIX)).delete();
+    }
+
+    /** Removes what an interrupted run has left. */
+    void discardStaging() throws IOException {
+        Path staging = root.resolve(STAGING);
+        if (Files.isDirectory(staging, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path file : list(staging)) {
+                Files.delete(file);
+            }
+            at(staging).delete();
+        }
+    }
+
+    /** Removes the root and its parents, as far as Banyan has created them and they are empty. */
+    void removeRoot() throws IOException {
+        for (Path path = root; path != null && at(path.resolve(CREATED)).delete(); path = path.getParent()) {
+            if (list(path).isEmpty()) {
+                at(path).delete();
+            }
+        }
+    }
+
+    private void create(Path directory) throws IOException {
+        at(directory).withSetup(created -> at(created.resolve(CREATED)).write("")).createDirectories();
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    private static void copyAccess(Path model, Path file) throws IOException {
+        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
+        if (view != null && Files.exists(model)) {
+            PosixFileAttributes wanted = Files.readAttributes(model, PosixFileAttributes.class);
+            view.setPermissions(wanted.permissions());
+            view.setGroup(wanted.group());
+            view.setOwner(wanted.owner());
+        }
+    }
+
+    private AtomicFile at(Path path) {
+        return AtomicFile.at(path, opener);
+    }
+}

@@ -1,0 +1,39 @@
+package dev.banyan.server.mirror;
+
+import org.slf4j.LoggerFactory;
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import java.util.Optional;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import org.slf4j.Logger;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+/** The CAs and client certificates that containerd uses for the servers of the mirrored registries. Blocking; any thread. */
+record RegistryCertificates(HostsDirectory directory, Collection<Registry> registries) implements TlsFiles.Source {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryCertificates.class);
+
+    @Override
+    public TlsFiles of(HttpUrl server) {
+        return registries.stream()
+                .filter(registry -> HttpUrl.of(registry.base()).server().equals(server.server()))
+                .map(this::filesOf)
+                .reduce(TlsFiles.NONE, TlsFiles::and);
+    }
+
+    private TlsFiles filesOf(Registry registry) {
+        try {
+            Optional<HostsFolder> found = directory.original(registry);
+            if (found.isEmpty()) {
+                return TlsFiles.NONE;
+            }
+            Path folder = found.get().path();
+            String text = found.get().original().orElse("");
+            HostsFile file = HostsFile.parse(folder, text);
+            TlsFiles named = file.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
+            return file.hasHostTable() ? named : named.and(TlsFiles.in(folder));
+        } catch (IOException e) {
+            LOG.warn("connecting to {} without containerd's certificates: {}", registry.name(), e.toString());
+            return TlsFiles.NONE;
+        }
+    }
+}
