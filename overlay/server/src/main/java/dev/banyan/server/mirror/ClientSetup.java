@@ -29,7 +29,11 @@ public final class ClientSetup {
         /** Apache Maven. */
         MAVEN,
         /** Also any other HTTP client. */
-        CURL;
+        CURL,
+        /** Python's package installer. */
+        PIP,
+        /** The package manager of Node.js. */
+        NPM;
 
         /** Whether this client uses the registry mirror, as opposed to the HTTP mirror. */
         public boolean pullsImages() {
@@ -65,6 +69,8 @@ public final class ClientSetup {
             case APT -> setup.eachOrigin(HttpClientSetup::apt);
             case MAVEN -> setup.eachOrigin(HttpClientSetup::maven);
             case CURL -> setup.eachOrigin(HttpClientSetup::curl);
+            case PIP -> setup.eachOrigin(HttpClientSetup::pip);
+            case NPM -> setup.eachOrigin(HttpClientSetup::npm);
         }
         return List.copyOf(setup.lines);
     }

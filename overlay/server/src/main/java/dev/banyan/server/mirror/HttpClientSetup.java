@@ -36,4 +36,13 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
     List<String> curl() {
         return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirror() + "/PATH");
     }
+
+    List<String> pip() {
+        String path = origin.base().matches(".*/\\+?simple") ? "/" : "/simple/";
+        return List.of("# If the index is " + origin.base() + path + ":", "export PIP_INDEX_URL=" + mirror() + path);
+    }
+
+    List<String> npm() {
+        return List.of("# If the registry is " + origin.base() + ":", "export npm_config_registry=" + mirror() + "/");
+    }
 }
