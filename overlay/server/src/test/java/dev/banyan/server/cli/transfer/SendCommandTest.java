@@ -175,7 +175,7 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
-    void whereTheHookHasNotWorkedIsNamedWithItsLastLine() {
+    void whereTheHookHasNotWorkedIsNamedWithItsLastLines() {
         SendReport.Hooks hooks = new SendReport.Hooks(
                 0,
                 1,
@@ -189,7 +189,7 @@ class SendCommandTest extends AdminCommandTest {
         assertThat(recorded.out().lines())
                 .containsExactly(
                         "README.md: 3 of 3 verified, hook succeeded on 1 of 3 in 1.2 s (" + ID + ")",
-                        "  web-2  HOOK  exit code 3: no such service",
+                        "  web-2  HOOK  exit code 3: a | no such service",
                         "  web-3  HOOK  ended after 300 s");
         assertThat(recorded.err())
                 .contains("the hook for README.md failed on web-2 (exit code 3: no such service), web-3 (ended after"
