@@ -153,7 +153,7 @@ class DeploymentConsoleTest {
 
             DeployFleet.Run bad = fleet.deploy(build("bad", "echo migrating; echo '<b>no such table'; exit 1"), WAVES);
             assertThat(bad.exitCode()).isOne();
-            assertThat(bad.err()).contains("exit code 1: <b>no such table");
+            assertThat(bad.err()).contains("exit code 1: migrating | <b>no such table");
             assertThat(directory.resolve("bad.log")).hasContent("start\nend");
             assertAllRun(fleet, "good");
             assertShown(fleet, "ROLLED_BACK");
