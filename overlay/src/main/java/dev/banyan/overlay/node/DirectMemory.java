@@ -43,13 +43,16 @@ final class DirectMemory {
         if (asked <= bytes) {
             return config;
         }
-        LOG.info(
-                "{} is reduced to {} MiB from {} MiB, because this JVM has only {} MiB of direct memory;"
-                        + " raise -XX:MaxDirectMemorySize to use more",
-                key,
-                bytes >> 20,
-                asked >> 20,
-                mostBytes >> 20);
+        // A default adapts silently; only a value that the operator has chosen deserves advice.
+        if (!"reference.conf".equals(config.getValue(key).origin().resource())) {
+            LOG.info(
+                    "{} is reduced to {} MiB from {} MiB, because this JVM has only {} MiB of direct memory;"
+                            + " raise -XX:MaxDirectMemorySize to use more",
+                    key,
+                    bytes >> 20,
+                    asked >> 20,
+                    mostBytes >> 20);
+        }
         return config.withValue(key, ConfigValueFactory.fromAnyRef(bytes, "direct memory limit of this JVM"));
     }
 }

@@ -1,5 +1,10 @@
 package dev.banyan.overlay.node;
 
+import org.slf4j.LoggerFactory;
+import ch.qos.logback.core.read.ListAppender;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.Config;
@@ -33,5 +38,23 @@ class DirectMemoryTest {
         Config tiny = DirectMemory.fit(DEFAULTS, 16 * MIB);
         LiveSettings live = LiveSettings.from(Section.at(tiny, "banyan.live"), Duration.ofSeconds(2), 4096);
         assertThat(live.memoryBytes()).isEqualTo(2L * live.streamLimit() * live.minimumWindowBytes());
+    }
+
+    @Test
+    void advisesMoreMemoryOnlyForAValueThatTheOperatorHasSet() {
+        Logger logger = (Logger) LoggerFactory.getLogger(DirectMemory.class);
+        ListAppender<ILoggingEvent> log = new ListAppender<>();
+        log.start();
+        logger.addAppender(log);
+        logger.setLevel(Level.INFO);
+        try {
+            DirectMemory.fit(DEFAULTS, 247 * MIB);
+            assertThat(log.list).isEmpty();
+            DirectMemory.fit(ConfigFactory.parseString("banyan.live.memory = 1 GiB").withFallback(DEFAULTS), 247 * MIB);
+            assertThat(log.list).singleElement().asString().contains("banyan.live.memory", "MaxDirectMemorySize");
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(log);
+        }
     }
 }
