@@ -1,5 +1,7 @@
 package dev.banyan.overlay.enrol;
 
+import dev.banyan.overlay.security.ForeignAuthority;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
@@ -60,6 +62,31 @@ public final class Enrolment {
             renew(node, identity.get(), files.get(), join);
         }
         return completed;
+    }
+
+    /**
+     * Returns a warning if the configured token is not from the issuer of the stored identity. A CA rotation keeps the issuer's key. The
+     * node may still start, because the token can be the outdated one, for example after another issuer has adopted the CA.
+     */
+    public static Optional<String> foreignToken(Config config, Map<String, String> environment) {
+        Section banyan = Section.at(config, ROOT);
+        JoinSettings join = new JoinSettings(banyan.section("join"), environment);
+        IdentityDirectory identity =
+                identity(banyan).filter(IdentityDirectory::exists).orElse(null);
+        if (identity == null || !join.hasToken()) {
+            return Optional.empty();
+        }
+        try {
+            JoinToken token = join.token();
+            return identity.issuer()
+                    .filter(known -> !known.keyId().equals(token.issuer().keyId()))
+                    .map(known -> "its join " + token + " is from another issuer than its stored identity, which it keeps;"
+                            + " if the cluster was set up again, " + ForeignAuthority.remedy(identity.path())
+                            + "; otherwise remove the token from the configuration");
+        } catch (IOException | ConfigException e) {
+            // A node that has joined does not depend on its token, and renewal reports an unreadable identity.
+            return Optional.empty();
+        }
     }
 
     /** For a node without a token: throws a {@link com.typesafe.config.ConfigException} if it has been reset, or its join has failed. */

@@ -418,10 +418,12 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (cause instanceof NotSslRecordException) {
             stage.fault(LinkReason.NOT_TLS, "the peer does not use TLS; " + FrameRules.TLS_ADVICE);
         } else {
+            boolean dialled = tls != null && tls.engine().getUseClientMode();
+            Optional<String> foreign = runtime.tls().filter(own -> dialled).flatMap(own -> own.foreignAuthority(cause));
             stage.fault(
                     LinkReason.TLS_FAILED,
-                    NodeTls.reason(cause) + "; each node needs a valid certificate from a CA that the other node trusts"
-                            + " (banyan.security)");
+                    foreign.orElse(NodeTls.reason(cause) + "; each node needs a valid certificate from a CA that the other node trusts"
+                            + " (banyan.security)"));
         }
     }
 

@@ -62,6 +62,7 @@ final class NodeStartup {
         NodeDirectories.of(banyan, settings).prepare();
         HookProgram.check(banyan.section("receive"));
         Exposure.warn(settings);
+        Enrolment.foreignToken(config, environment).ifPresent(text -> LOG.warn("node {}: {}", settings.name(), text));
         Optional<StateDirectory> state =
                 settings.stateDirectory().map(directory -> StateDirectory.take(directory, settings.name()));
         Optional<NodeTls> tls = Optional.empty();

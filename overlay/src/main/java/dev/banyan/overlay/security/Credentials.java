@@ -146,4 +146,8 @@ final class Credentials {
                 .protocols(PROTOCOLS);
         return provider == SslProvider.JDK ? builder.ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE) : builder;
     }
+
+    Path trustedFile() {
+        return files.trusted();
+    }
 }

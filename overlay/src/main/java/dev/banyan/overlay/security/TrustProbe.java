@@ -1,5 +1,6 @@
 package dev.banyan.overlay.security;
 
+import java.util.function.Function;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
@@ -16,7 +17,7 @@ final class TrustProbe {
 
     private TrustProbe() {}
 
-    static Optional<String> distrust(SSLContext own, Socket connected) {
+    static Optional<String> distrust(SSLContext own, Socket connected, Function<Throwable, Optional<String>> foreignAuthority) {
         boolean trusted = false;
         try (connected;
                 SSLSocket socket =
@@ -29,6 +30,10 @@ final class TrustProbe {
         } catch (SSLException e) {
             if (trusted) {
                 return Optional.of(REJECTED);
+            }
+            Optional<String> foreign = foreignAuthority.apply(e);
+            if (foreign.isPresent()) {
+                return foreign;
             }
             return e.getCause() instanceof CertificateException
                     ? Optional.of(
