@@ -133,6 +133,7 @@ public final class Main implements Runnable {
 
     /** Runs the command and exits with its code. */
     public static void main(String[] args) {
+        DnsCache.shorten();
         System.exit(run(Console.ofProcess(), args));
     }
 

@@ -116,6 +116,18 @@ public final class MailService {
         return status;
     }
 
+    /** See {@link SeedCore#started}. */
+    public void edgeStarted() {
+        links.later(() -> tell(seeds::started));
+    }
+
+    /** See {@link SeedCore#hasSeed}; never completes if the node's event loops have stopped. */
+    public CompletableFuture<Boolean> hasSeed() {
+        CompletableFuture<Boolean> result = new CompletableFuture<>();
+        links.later(() -> result.complete(seeds.hasSeed()));
+        return result;
+    }
+
     /** Stops sending, and cancels the timers, which would otherwise outlive the node on a shared event loop. */
     public void stop() {
         stopped = true;

@@ -1,5 +1,9 @@
 package dev.banyan.overlay.membership;
 
+import java.util.function.Function;
+import dev.banyan.overlay.membership.core.PortState;
+import java.net.ConnectException;
+import io.netty.util.NetUtil;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -17,6 +21,7 @@ import javax.net.ssl.SSLEngine;
  */
 final class ControlPort {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final int PROXY_CLOSE_MILLIS = 100;
 
     /** First bytes of what TLS answers: a handshake, or an alert. */
     private static final int HANDSHAKE = 22;
@@ -26,11 +31,33 @@ final class ControlPort {
     private ControlPort() {}
 
     /** Whether anybody listens at {@code host:port}. */
-    static boolean isOpen(String address) {
+    static PortState state(String address) {
         try (Socket socket = connect(address)) {
-            return socket.isConnected();
+            return staysOpen(socket) ? PortState.OPEN : PortState.UNCERTAIN;
         } catch (IOException | IllegalArgumentException e) {
+            String host = address.substring(0, address.lastIndexOf(':'));
+            boolean literal = NetUtil.isValidIpV4Address(host) || NetUtil.isValidIpV6Address(host);
+            return literal || e instanceof ConnectException ? PortState.CLOSED : PortState.UNCERTAIN;
+        }
+    }
+
+    /** A node waits for the client's first bytes, whereas a proxy without a backend closes the connection. */
+    private static boolean staysOpen(Socket socket) {
+        try {
+            socket.setSoTimeout(PROXY_CLOSE_MILLIS);
+            var unused = socket.getInputStream().read();
             return false;
+        } catch (IOException e) {
+            return e instanceof SocketTimeoutException;
+        }
+    }
+
+    /** Why this node and the one at that address reject each other's certificates, according to {@code handshake}. */
+    static Optional<String> distrust(String address, Function<Socket, Optional<String>> handshake) {
+        try {
+            return handshake.apply(connect(address));
+        } catch (IOException | IllegalArgumentException e) {
+            return Optional.empty();
         }
     }
 

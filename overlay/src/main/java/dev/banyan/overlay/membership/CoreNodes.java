@@ -177,4 +177,9 @@ public final class CoreNodes implements CoreCluster {
     synchronized List<ClusterPeer> toEvict() {
         return directory.toEvict();
     }
+
+    @Override
+    public synchronized boolean awaitsResponses() {
+        return directory.awaitsResponses();
+    }
 }

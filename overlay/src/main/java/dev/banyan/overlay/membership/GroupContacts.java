@@ -94,6 +94,8 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
     private List<NodeId> told = List.of();
     private boolean settled;
     private boolean agesChanged;
+    /** False while a node that has settled outside its cluster has yet to ask the members. */
+    private boolean wasAdmitted;
 
     private GroupContacts(ActorContext<Command> context, TimerScheduler<Command> timers, Wiring wiring) {
         super(context);
@@ -102,6 +104,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         this.key = ServiceKey.create(TreeBuilder.Command.class, "banyan-tree-" + wiring.group());
         this.search = new MemberSearch(wiring.self());
         this.settled = wiring.settle().filter(Duration::isZero).isPresent();
+        this.wasAdmitted = settled;
         context.watch(wiring.tree());
         ActorRef<Receptionist.Listing> listings = context.messageAdapter(Receptionist.Listing.class, Listed::new);
         var receptionist = context.getSystem().receptionist();
@@ -156,7 +159,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
         String address = addressOf(changed.event().member());
         if (changed.event() instanceof ClusterEvent.MemberRemoved) {
             search.lost(address);
-        } else if (!settled && search.tryAsk(address)) {
+        } else if ((!settled || !wasAdmitted) && search.tryAsk(address)) {
             ask(address);
         }
         if (!agesChanged) {
@@ -173,6 +176,7 @@ public final class GroupContacts extends AbstractBehavior<GroupContacts.Command>
 
     private Behavior<Command> onAgesChanged() {
         agesChanged = false;
+        wasAdmitted = true;
         settled |= wiring.settle().isPresent() && isAloneInCluster();
         return tell();
     }

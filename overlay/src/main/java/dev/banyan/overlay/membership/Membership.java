@@ -1,5 +1,8 @@
 package dev.banyan.overlay.membership;
 
+import dev.banyan.overlay.membership.core.PortState;
+import java.util.function.Function;
+import java.net.Socket;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.membership.core.ClusterPeer;
 import dev.banyan.overlay.membership.core.ClusterPicture;
@@ -158,7 +161,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     /** Queued behind the cluster events that have arrived, so that a burst of them is processed once. */
     private record Gathered() implements Command {}
 
-    private record PortChecked(String address, boolean open) implements Command {}
+    private record PortChecked(String address, PortState state) implements Command {}
 
     private record Removed() implements Command {}
 
@@ -175,9 +178,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param core one actor at a time
      * @param host carries out what concerns the whole node: rebuild, give up, restored, remember; on the actor's thread, must not block
      * @param nanoClock monotonic time
+     * @param tls as for {@link SeedCheck#look}
      */
     public record Wiring(
-            MembershipCore core, CoreNodes coreNodes, Consumer<MembershipEffect> host, LongSupplier nanoClock) {}
+            MembershipCore core, CoreNodes coreNodes, Consumer<MembershipEffect> host, LongSupplier nanoClock, Optional<Function<Socket, Optional<String>>> tls) {}
 
     /** Name of the actor below the guardian, by which others probe it. */
     public static final String ACTOR_NAME = "membership";
@@ -268,7 +272,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Removed.class, m -> onRemoved())
                 .onMessage(Quarantined.class, this::onQuarantined)
                 .onMessage(Stopped.class, this::onStopped)
-                .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.open())))
+                .onMessage(PortChecked.class, m -> run(wiring.core().portChecked(now(), m.address(), m.state())))
                 .onMessage(Synchronise.class, m -> synchronise())
                 .onMessage(Tick.class, m -> onTick())
                 .onMessage(TreeChanged.class, this::onTreeChanged)
@@ -578,7 +582,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         @Override
         public void checkPorts(MembershipEffect.CheckPorts effect) {
             for (String address : effect.addresses()) {
-                later(() -> new PortChecked(address, ControlPort.isOpen(address)));
+                later(() -> new PortChecked(address, ControlPort.state(address)));
             }
         }
 
@@ -586,7 +590,8 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         public void look(MembershipEffect.Look effect) {
             String transport = getContext().getSystem().settings().config().getString("pekko.remote.artery.transport");
             for (String address : effect.addresses()) {
-                later(() -> new Looked(address, ControlPort.obstacle(address, transport.equals("tls-tcp"))));
+                later(() -> new Looked(address, ControlPort.obstacle(address, transport.equals("tls-tcp"))
+                        .or(() -> wiring.tls().flatMap(handshake -> ControlPort.distrust(address, handshake)))));
             }
         }
 

@@ -148,19 +148,11 @@ public final class SeedCheck {
         for (int turn = 0; turn < turns && !answers.containsKey(place); turn++) {
             there.tell(probe);
             Optional<String> distrust =
-                    turn == PROBE_TURN ? tls.flatMap(handshake -> distrustAt(place, handshake)) : Optional.empty();
+                    turn == PROBE_TURN ? tls.flatMap(handshake -> ControlPort.distrust(place, handshake)) : Optional.empty();
             distrust.ifPresent(why -> answers.putIfAbsent(place, Seen.of(place, Outcome.DISTRUSTED, why)));
             LockSupport.parkNanos(HAIL_EVERY.toNanos());
         }
         return answers.getOrDefault(place, Seen.of(place, Outcome.MUTE, ""));
-    }
-
-    private static Optional<String> distrustAt(String place, Function<Socket, Optional<String>> handshake) {
-        try {
-            return handshake.apply(ControlPort.connect(place));
-        } catch (IOException e) {
-            return Optional.empty();
-        }
     }
 
     private static Optional<Seen> noWayTo(String place) {

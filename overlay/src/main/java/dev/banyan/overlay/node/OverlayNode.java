@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node;
 
+import java.util.concurrent.CompletableFuture;
 import com.typesafe.config.Config;
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.Group;
@@ -455,6 +456,13 @@ public final class OverlayNode implements Overlay {
      */
     public CompletionStage<List<String>> resetEdges() {
         return Callbacks.handOver(control.resetEdges());
+    }
+
+    /** Whether the other core nodes have responded to this one; on an edge node, whether any seed is responding. */
+    public CompletionStage<Boolean> hasResponses() {
+        return cluster.isPresent()
+                ? CompletableFuture.completedStage(!cluster.get().awaitsResponses())
+                : Callbacks.handOver(mail.hasSeed());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.ClusterView;
@@ -62,6 +63,23 @@ class ClusterStartTest {
             nodes.start("a", s -> impatient(s).withSeeds(seeds).with("banyan.control.port", ports.get(0)));
 
             awaitCluster(nodes, "a", "b");
+        }
+    }
+
+    @Test
+    void aFirstSeedThatResponsesDoNotReachFoundsNoSecondCluster() throws Exception {
+        int stale = FreePorts.next();
+        try (Nodes nodes = new Nodes(directory)) {
+            nodes.start("a", ClusterStartTest::impatient);
+            List<String> seeds = List.of("127.0.0.1:" + stale, nodes.node("a").controlAddress());
+            nodes.start("b", s -> impatient(s)
+                    .withSeeds(seeds)
+                    .with("banyan.control.port", FreePorts.next())
+                    .with("banyan.control.advertised-port", stale));
+            ClusterView view = await().until(
+                    () -> Nodes.answer(nodes.node("b")::cluster),
+                    v -> v.state() == ClusterView.State.MEMBER || v.detail().contains("founds no cluster yet"));
+            assertThat(view.state()).isEqualTo(ClusterView.State.JOINING);
         }
     }
 

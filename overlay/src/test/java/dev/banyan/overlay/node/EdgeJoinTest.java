@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node;
 
+import dev.banyan.overlay.FreePorts;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -83,6 +84,19 @@ class EdgeJoinTest {
 
         assertThat(view.state()).isEqualTo(ClusterView.State.JOINING);
         assertThat(view.detail()).contains(seed.dataAddress(), "belongs to cluster 'other'");
+    }
+
+    @Test
+    @Tag("long")
+    void anEdgeWithoutGroupsIsAMemberOnlyWhileASeedResponds() {
+        int port = FreePorts.next();
+        Overlay edge = start(edge("edge", "127.0.0.1:" + port));
+        assertThat(Nodes.answer(edge::cluster).state()).isEqualTo(ClusterView.State.JOINING);
+
+        Overlay core = start(Nodes.settings("core").with("banyan.link.port", port));
+        await().atMost(SOON).until(() -> Nodes.answer(edge::cluster).state() == ClusterView.State.MEMBER);
+        core.crash();
+        await().atMost(SOON).until(() -> Nodes.answer(edge::cluster).state() == ClusterView.State.JOINING);
     }
 
     @Test

@@ -95,6 +95,7 @@ final class NodeAdmin implements AdminBackend {
     private final Supplier<ReloadReport> reload;
     private final SubmittedTransfers sent;
     private final LostMembers lost = new LostMembers();
+    private final Readiness readiness;
 
     /** @param reload reloads the configuration; may block */
     NodeAdmin(OverlayNode node, GroupMember group, ImageBackend images, Supplier<ReloadReport> reload) {
@@ -102,6 +103,7 @@ final class NodeAdmin implements AdminBackend {
         this.node = node;
         this.group = group;
         this.reload = reload;
+        this.readiness = new Readiness(node.settings().edge().isEdge());
         this.sent = new SubmittedTransfers(
                 node.name(), group, node.settings().group().directory().endedMax());
         watchMembers();
@@ -121,6 +123,10 @@ final class NodeAdmin implements AdminBackend {
         node.cluster().whenComplete((cluster, failure) -> {
             if (cluster != null) {
                 lost.observe(Instant.now(), cluster.members(), group.memberNames());
+                if (!readiness.hasArrived() || cluster.state() != ClusterView.State.MEMBER) {
+                    // The result of a health check must not depend on when the previous one was requested.
+                    var unused = health();
+                }
             }
             CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS).execute(this::watchMembers);
         });
@@ -539,16 +545,13 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<Health> health() {
-        return node.cluster().thenCombine(group.tree(), (cluster, tree) -> {
-            List<String> problems = new ArrayList<>();
-            if (cluster.state() != ClusterView.State.MEMBER) {
-                problems.add("not a member of the cluster: " + cluster.state());
-            }
-            if (!tree.attached()) {
-                problems.add("not attached to the group's tree");
-            }
-            return new Health(problems.isEmpty(), problems);
-        });
+        // In this order, so that the other facts are no older than the admission.
+        return node.cluster().thenCompose(cluster -> group.tree().thenCombine(node.hasResponses(), (tree, responses) -> {
+            List<String> listed = group.lifecycle().session().known().stream()
+                    .map(NodeId::name)
+                    .toList();
+            return readiness.judge(System.nanoTime(), new Readiness.Facts(cluster, tree, listed, responses));
+        }));
     }
 
     @Override

@@ -34,6 +34,9 @@ final class ClusterSearch {
     /** So many nodes that must be upgraded are named; whoever has more of them knows by then. */
     private static final int UNFIT_MAX = 100;
 
+    /** The most seeds whose ports are checked before a cluster is founded. */
+    private static final int CHECKED_MAX = 16;
+
     private final NodeId self;
     private final MembershipSettings settings;
     private final Duration firstTurn;
@@ -41,6 +44,7 @@ final class ClusterSearch {
     private final SortedMap<String, NodeId> roots;
     private final Effects<MembershipEffect> effects;
     private final ProbeSchedule probes;
+    private final FoundingCheck founding;
 
     /** Why these places cannot take this node in; by address. */
     private final TreeMap<String, String> obstacles = new TreeMap<>();
@@ -58,7 +62,9 @@ final class ClusterSearch {
     private boolean cutOff;
     private boolean founded;
     private boolean widened;
+    private boolean held;
     private long sinceNanos;
+    private long turnsBeganNanos;
     private long lookedNanos;
     private long complainedNanos;
     private @Nullable Long answeredNanos;
@@ -84,6 +90,7 @@ final class ClusterSearch {
         this.places = places;
         this.roots = roots;
         this.effects = effects;
+        this.founding = new FoundingCheck(settings.foundAfter(), places.expectsCluster(), effects);
         this.probes = new ProbeSchedule(
                 settings.hailEvery(), 31 * self.incarnation() + self.name().hashCode(), effects);
     }
@@ -97,7 +104,10 @@ final class ClusterSearch {
         quarantined = null;
         idle.clear();
         obstacles.clear();
+        held = false;
+        founding.begin();
         sinceNanos = nowNanos;
+        turnsBeganNanos = nowNanos;
         complainedNanos = nowNanos;
         lookedNanos = nowNanos + FIRST_LOOK.toNanos() - settings.complainEvery().toNanos();
         probes.begin(nowNanos);
@@ -150,6 +160,7 @@ final class ClusterSearch {
         probes.answered(nowNanos, address);
         if (inCluster) {
             answeredNanos = nowNanos;
+            idle.remove(address);
             if (searching) {
                 joinAt(nowNanos, address);
             }
@@ -169,8 +180,11 @@ final class ClusterSearch {
     }
 
     /** See {@link MembershipCore#portChecked}. */
-    void portChecked(long nowNanos, String address, boolean open) {
-        probes.checked(nowNanos, address, open);
+    void portChecked(long nowNanos, String address, PortState state) {
+        probes.checked(nowNanos, address, state == PortState.OPEN);
+        if (founding.checked(nowNanos, address, state)) {
+            foundIfDue(nowNanos);
+        }
     }
 
     /** See {@link MembershipCore#quarantined}. */
@@ -214,8 +228,8 @@ final class ClusterSearch {
         long waited = nowNanos - sinceNanos;
         if (target != null && !widened && waited >= settings.foundAfter().toNanos()) {
             widened = true;
-        } else if (waited >= foundsAfter() && !isAnswered(nowNanos)) {
-            found();
+        } else {
+            foundIfDue(nowNanos);
         }
         // More often than a member does: a cluster that was founded a moment ago must be noticed before this node
         // founds another one.
@@ -232,6 +246,33 @@ final class ClusterSearch {
             complainedNanos = nowNanos;
             warn(waitsFor(nowNanos));
         }
+    }
+
+    private void foundIfDue(long nowNanos) {
+        if (founded || nowNanos - turnsBeganNanos < foundsAfter() || isAnswered(nowNanos)) {
+            return;
+        }
+        // A former member has kept its address, so responses reach it.
+        FoundingCheck.Verdict verdict = founding.judge(nowNanos, wasMember ? List.of() : silentSeeds());
+        if (verdict == FoundingCheck.Verdict.HOLD) {
+            held = true;
+        } else if (verdict == FoundingCheck.Verdict.CLEAR && held) {
+            // Other seeds may have waited for the same event, so all take turns again.
+            held = false;
+            turnsBeganNanos = nowNanos;
+        } else if (verdict == FoundingCheck.Verdict.CLEAR) {
+            found();
+        }
+    }
+
+    /** Seeds that can never admit this node count only as a majority, which suggests that this node is the misconfigured one. */
+    private List<String> silentSeeds() {
+        boolean outvoted = 2 * obstacles.size() > Math.min(asked.size(), LOOKED_AT_ONCE) + 1;
+        return asked.stream()
+                .limit(Math.min(CHECKED_MAX, Math.max(LOOKED_AT_ONCE, places.seeds().size())))
+                .filter(place -> !idle.contains(place) && !unfit.containsKey(place))
+                .filter(place -> outvoted || !obstacles.containsKey(place))
+                .toList();
     }
 
     private void found() {
@@ -304,9 +345,21 @@ final class ClusterSearch {
                 + shortened(asked) + " has admitted it; still trying"
                 + hindrances().map(known -> ". " + known).orElse("")
                 + (isOutOfReachOf(asked) ? ", but " + outOfReach() : "")
+                + unresponsive(nowNanos)
                 + ". Check that banyan.seed-nodes lists a running node, as the exact host:port that it"
                 + " advertises, and that both nodes have certificates from the same CA or both have none"
                 + " (banyan.security)";
+    }
+
+    private String unresponsive(long nowNanos) {
+        List<String> open = silentSeeds().stream()
+                .filter(seed -> founding.isOpen(seed) && !obstacles.containsKey(seed))
+                .toList();
+        return open.isEmpty() || isAnswered(nowNanos)
+                ? ""
+                : ". It founds no cluster yet, because connections to " + shortened(open)
+                        + " succeed; responses must be able to reach " + self.address()
+                        + ", which after a change of IP address takes until DNS caches expire";
     }
 
     /** Why no place that was looked at can take this node in, in words; empty if that is not certain. */

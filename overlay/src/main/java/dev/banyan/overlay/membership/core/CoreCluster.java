@@ -20,6 +20,11 @@ public interface CoreCluster {
     /** Whether edge nodes have been admitted to the cluster. */
     boolean hasEdges();
 
+    /** Whether a member that this node probes has not responded yet, for example because it still resolves this node's former IP address. */
+    default boolean awaitsResponses() {
+        return false;
+    }
+
     /** Returns why edge nodes must wait, as a message for their operator, such as the names of nodes that must be upgraded first. */
     Optional<String> edgeObstacle();
 

@@ -171,20 +171,29 @@ public final class CoreDirectory {
 
     /** Returns a few members to probe, because their link address or their epoch is not known to be current. */
     public List<String> toProbe() {
-        List<String> reachable = currentMembers().stream()
-                .filter(peer -> member && peer.active() && peer.reachable())
-                .map(ClusterPeer::address)
-                .toList();
-        boolean isHub = reachable.size() < HUBS || self.controlAddress().compareTo(reachable.get(HUBS - 1)) < 0;
-        List<String> behind = reachable.stream()
-                .limit(isHub && epoch > 0 ? reachable.size() : HUBS)
-                .filter(address -> !agrees(address))
-                .toList();
+        List<String> behind = behind();
         List<String> probed = new ArrayList<>();
         for (int i = 0; i < Math.min(HUBS, behind.size()); i++) {
             probed.add(behind.get(Math.floorMod(turn++, behind.size())));
         }
         return probed;
+    }
+
+    /** See {@link CoreCluster#awaitsResponses}. */
+    public boolean awaitsResponses() {
+        return !greetings.keySet().containsAll(behind());
+    }
+
+    private List<String> behind() {
+        List<String> reachable = currentMembers().stream()
+                .filter(peer -> member && peer.active() && peer.reachable())
+                .map(ClusterPeer::address)
+                .toList();
+        boolean isHub = reachable.size() < HUBS || self.controlAddress().compareTo(reachable.get(HUBS - 1)) < 0;
+        return reachable.stream()
+                .limit(isHub && epoch > 0 ? reachable.size() : HUBS)
+                .filter(address -> !agrees(address))
+                .toList();
     }
 
     /** Whether the member is known to have this node's epoch. */

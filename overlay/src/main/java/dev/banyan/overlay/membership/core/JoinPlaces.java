@@ -77,6 +77,11 @@ final class JoinPlaces {
         return seeds.isEmpty() || seeds.get(0).equals(self.address());
     }
 
+    /** Whether this node was in a cluster before, or another seed should have founded one. */
+    boolean expectsCluster() {
+        return !isFirst() || !former.isEmpty();
+    }
+
     /** Without this node itself: it may only found when nobody answers. */
     List<String> toComeBackTo(Collection<NodeId> roots) {
         Set<String> places = new LinkedHashSet<>(seeds);

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A node that starts probes its seeds and the members that its former life knew; one that was downed also every member it knew ({@link ProbeSchedule}). It joins
  *       at the first that answers that it is in a cluster. Nodes that speak no common version never get so far.
  *   <li>If none of them is in a cluster when nodes start, seeds and former members found one, each when its turn comes: the first of them
- *       that is there takes in the others.
+ *       that is there takes in the others. A seed that is silent but may be running postpones this ({@link FoundingCheck}).
  *   <li>If none of them is in a cluster after a downing, the root of the island founds one, so that the island can take in new nodes: a tree
  *       has exactly one root. A node in no group has no root to wait for and founds one itself, not at the same moment as others.
  *   <li>A member probes, a few at a time, the addresses it knows that are not in its cluster. Of two clusters that meet, the members
@@ -251,10 +251,10 @@ public final class MembershipCore {
      * given up each other, each drops all that the other says until it has another ActorSystem. So the two clusters never meet unless somebody
      * goes over.
      */
-    public List<MembershipEffect> portChecked(long nowNanos, String address, boolean open) {
+    public List<MembershipEffect> portChecked(long nowNanos, String address, PortState state) {
         if (isSearching()) {
-            search.portChecked(nowNanos, address, open);
-        } else if (!open || !givenUp.contains(address)) {
+            search.portChecked(nowNanos, address, state);
+        } else if (state != PortState.OPEN || !givenUp.contains(address)) {
             muteSince.remove(address);
         } else if (isSettled()) {
             long since = muteSince.computeIfAbsent(address, a -> nowNanos);

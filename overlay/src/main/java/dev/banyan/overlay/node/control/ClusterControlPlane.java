@@ -344,7 +344,7 @@ final class ClusterControlPlane implements ControlPlane {
             });
             watch.deliverTo(current.spawn(
                     Membership.create(
-                            new Membership.Wiring(core, Objects.requireNonNull(coreNodes), this::order, clock)),
+                            new Membership.Wiring(core, Objects.requireNonNull(coreNodes), this::order, clock, tls.map(own -> own::distrust))),
                     Membership.ACTOR_NAME));
         }
 

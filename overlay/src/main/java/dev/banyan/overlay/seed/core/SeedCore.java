@@ -60,6 +60,7 @@ public final class SeedCore {
     private final NoticeBoard board = new NoticeBoard();
     private final RememberedContacts remembered;
     private final SeedObstacles obstacles;
+    private final SeedWatch watch = new SeedWatch();
     private final TreeMap<String, SeedSearch> searches = new TreeMap<>();
 
     /** On an edge node: the core nodes that a seed has named last. */
@@ -79,6 +80,17 @@ public final class SeedCore {
         this.actions = actions;
         this.remembered = new RememberedContacts(start.remembered());
         this.obstacles = new SeedObstacles(seeds);
+    }
+
+    /** An edge node has started. Whenever it is in no group, it checks its seeds, and counts as waiting unless one would admit it. */
+    public void started(long nowNanos) {
+        watch.start(nowNanos);
+        tick(nowNanos);
+    }
+
+    /** Whether the latest request to any configured seed has succeeded. */
+    public boolean hasSeed() {
+        return obstacles.hasSeed();
     }
 
     /** This node joins a group, or rejoins it with a new incarnation. */
@@ -125,6 +137,7 @@ public final class SeedCore {
                             .<SeedMessage>map(why -> new SeedMessage.RetryLater(check.sequence(), 0, why))
                             .orElseGet(() -> new SeedMessage.Introduction(check.sequence(), List.of(), cores())));
         } else if (message instanceof SeedMessage.Introduction response) {
+            watch.seedOf(response.sequence()).ifPresent(obstacles::answered);
             searches.forEach((group, search) -> search.takeRequest(response.sequence())
                     .ifPresent(address -> {
                         obstacles.answered(address);
@@ -132,6 +145,7 @@ public final class SeedCore {
                         named(nowNanos, group, search, response.members());
                     }));
         } else if (message instanceof SeedMessage.RetryLater response) {
+            watch.seedOf(response.sequence()).ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), true));
             searches.values()
                     .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
                         boolean busy = response.reason().isEmpty();
@@ -159,7 +173,7 @@ public final class SeedCore {
         for (SeedSearch search : searches.values()) {
             next = Math.min(next, search.nextWakeNanos());
         }
-        return next;
+        return searches.isEmpty() ? Math.min(next, watch.nextWakeNanos()) : next;
     }
 
     /** Does what is due. */
@@ -170,8 +184,16 @@ public final class SeedCore {
             }
         });
         remembered.takeDue(nowNanos).ifPresent(actions::remember);
-        obstacles.waiting(
-                nowNanos, cluster.isEmpty() && searches.values().stream().anyMatch(SeedSearch::isWaiting));
+        if (searches.isEmpty() && watch.takeDue(nowNanos)) {
+            for (String seed : seeds) {
+                watch.asked(++sequence, seed);
+                actions.ask(SeedAddress.configured(seed), new SeedMessage.Check(sequence));
+            }
+        }
+        boolean waiting = searches.isEmpty()
+                ? watch.isStarted() && !hasSeed()
+                : searches.values().stream().anyMatch(SeedSearch::isWaiting);
+        obstacles.waiting(nowNanos, cluster.isEmpty() && waiting);
         if (obstacles.takeWarningDue(nowNanos)) {
             actions.warn(obstacles.description(nowNanos));
         }

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.seed.core;
 
+import java.util.TreeSet;
+import java.util.Set;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +22,9 @@ final class SeedObstacles {
 
     /** By the address of a configured seed. */
     private final TreeMap<String, Obstacle> obstacles = new TreeMap<>();
+
+    /** The configured seeds whose latest request has succeeded. */
+    private final Set<String> responding = new TreeSet<>();
 
     private long sinceNanos;
     private long warnNanos = TreeProtocol.NEVER;
@@ -44,6 +49,7 @@ final class SeedObstacles {
 
     void failed(long nowNanos, String address, String cause, boolean refusal) {
         if (seeds.contains(address)) {
+            responding.remove(address);
             Obstacle before = obstacles.put(address, new Obstacle(cause, refusal));
             if (refusal && (before == null || !before.refusal())) {
                 warnNanos = isWaiting() ? Math.max(nowNanos, sinceNanos + FIRST_WARNING_NANOS) : warnNanos;
@@ -53,6 +59,13 @@ final class SeedObstacles {
 
     void answered(String address) {
         obstacles.remove(address);
+        if (seeds.contains(address)) {
+            responding.add(address);
+        }
+    }
+
+    boolean hasSeed() {
+        return seeds.isEmpty() || !responding.isEmpty();
     }
 
     long nextWakeNanos() {

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.membership.core;
 
+import java.util.Optional;
+import java.util.function.IntFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.protocol.NodeId;
@@ -29,6 +31,7 @@ class MembershipCoreTest {
             100);
 
     private static final Duration FIRST_TURN = Duration.ofSeconds(3);
+    private static final List<String> THREE = List.of("a:1", "b:1", "c:1");
 
     private final MembershipCore core =
             new MembershipCore(SELF, List.of("s1:1", "s2:1"), List.of(), SETTINGS, FIRST_TURN);
@@ -163,7 +166,7 @@ class MembershipCoreTest {
                 MembershipEffect effect = effects.remove();
                 if (effect instanceof MembershipEffect.CheckPorts check) {
                     dialled.addAll(check.addresses());
-                    check.addresses().forEach(at -> effects.addAll(core.portChecked(now, at, open.test(at))));
+                    check.addresses().forEach(at -> effects.addAll(core.portChecked(now, at, open.test(at) ? PortState.OPEN : PortState.CLOSED)));
                 } else if (effect instanceof MembershipEffect.Probe probe) {
                     probed.addAll(probe.addresses());
                     probe.addresses().stream().filter(open).forEach(at -> core.met(now, at, new ClusterSize(0, at)));
@@ -195,7 +198,7 @@ class MembershipCoreTest {
     void pausesLongerAfterEachPassThroughTheRememberedAddresses() {
         MembershipCore starting = starting("z:1", List.of("a:1"), remembered(5));
         // The attempt that the start has begun.
-        starting.portChecked(0, "m10003:1", false);
+        starting.portChecked(0, "m10003:1", PortState.CLOSED);
         List<Integer> dials = IntStream.range(0, 40)
                 .mapToObj(second ->
                         search(starting, second, any -> false, new TreeSet<>()).size())
@@ -301,12 +304,74 @@ class MembershipCoreTest {
 
     /** In seconds; 0 if not within an hour. */
     private static int foundsAfter(MembershipCore starting) {
+        return foundsAfter(starting, second -> PortState.CLOSED);
+    }
+
+    /** @param ports the state of all other ports in each second */
+    private static int foundsAfter(MembershipCore starting, IntFunction<PortState> ports) {
         for (int second = 1; second < 3600; second++) {
-            if (starting.tick(TimeUnit.SECONDS.toNanos(second)).contains(new MembershipEffect.Found())) {
+            if (foundsAt(starting, second, ports.apply(second))) {
                 return second;
             }
         }
         return 0;
+    }
+
+    private static boolean foundsAt(MembershipCore starting, int second, PortState ports) {
+        long now = TimeUnit.SECONDS.toNanos(second);
+        List<MembershipEffect> effects = new ArrayList<>(starting.tick(now));
+        for (MembershipEffect effect : List.copyOf(effects)) {
+            if (effect instanceof MembershipEffect.CheckPorts check) {
+                check.addresses().forEach(at -> effects.addAll(starting.portChecked(now, at, ports)));
+            }
+        }
+        return effects.contains(new MembershipEffect.Found());
+    }
+
+    @Test
+    void aRestartedSeedWaitsForRunningSeedsWhoseResponsesGoToItsFormerAddress() {
+        for (String self : THREE) {
+            String other = THREE.get((THREE.indexOf(self) + 1) % 3);
+            for (MembershipCore seed : List.of(starting(self, THREE), starting(self, THREE, other))) {
+                assertThat(IntStream.range(1, 120)).noneMatch(second -> foundsAt(seed, second, PortState.OPEN));
+                long now = TimeUnit.SECONDS.toNanos(120);
+                assertThat(seed.waitsFor(now)).contains("founds no cluster yet", "reach " + self, "DNS");
+                assertThat(seed.met(now, other, new ClusterSize(2, other)))
+                        .containsExactly(new MembershipEffect.Join(other));
+            }
+        }
+    }
+
+    @Test
+    void seedsTakeTurnsAgainWhenASilentSeedHasStopped() {
+        assertThat(THREE)
+                .map(self -> foundsAfter(starting(self, THREE), at -> at < 60 ? PortState.OPEN : PortState.CLOSED))
+                .containsExactly(63, 67, 71);
+    }
+
+    @Test
+    void aListenerThatNeverRespondsDelaysAColdStartForALimitedTime() {
+        assertThat(foundsAfter(starting("a:1", THREE), second -> PortState.OPEN)).isEqualTo(3 + 150 + 3);
+    }
+
+    @Test
+    void onlyANewFirstSeedDoesNotWaitForNamesToResolve() {
+        assertThat(List.of(starting("a:1", THREE), starting("a:1", THREE, "b:1"), starting("b:1", THREE)))
+                .map(seed -> foundsAfter(seed, second -> PortState.UNCERTAIN))
+                .containsExactly(3, 3 + 15 + 3, 5 + 15 + 5);
+    }
+
+    @Test
+    void seedsOfAnotherAuthorityDelayAColdStartOnlyAsAMajority() {
+        MembershipCore right = starting("a:1", THREE);
+        right.met(0, "b:1", new ClusterSize(0, "b:1"));
+        right.looked("c:1", Optional.of("another CA"));
+        assertThat(foundsAfter(right, second -> PortState.OPEN)).isEqualTo(3);
+
+        MembershipCore wrong = starting("c:1", THREE);
+        wrong.looked("a:1", Optional.of("another CA"));
+        wrong.looked("b:1", Optional.of("another CA"));
+        assertThat(foundsAfter(wrong, second -> PortState.OPEN)).isGreaterThan(150);
     }
 
     @Test
@@ -444,7 +509,7 @@ class MembershipCoreTest {
                 if (effect instanceof MembershipEffect.DownSelf) {
                     return second;
                 } else if (effect instanceof MembershipEffect.CheckPorts checkPorts) {
-                    checkPorts.addresses().forEach(address -> member.portChecked(now, address, true));
+                    checkPorts.addresses().forEach(address -> member.portChecked(now, address, PortState.OPEN));
                 }
             }
         }

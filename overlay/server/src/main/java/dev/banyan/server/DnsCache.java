@@ -1,0 +1,28 @@
+package dev.banyan.server;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import java.security.Security;
+
+/** Shortens the JVM's DNS cache, so that a peer with a new IP address is reached sooner. The library leaves this to its application. */
+final class DnsCache {
+    private static final String TTL_SECONDS = "2";
+
+    /** As in the JDK's own {@code java.security}. */
+    private static final String JDK_NEGATIVE_TTL_SECONDS = "10";
+
+    private DnsCache() {}
+
+    /** Keeps values that the operator has set. Takes effect only before the first lookup. */
+    static void shorten() {
+        shorten("ttl", null);
+        shorten("negative.ttl", JDK_NEGATIVE_TTL_SECONDS);
+    }
+
+    private static void shorten(String key, @Nullable String jdkDefault) {
+        String property = "networkaddress.cache." + key;
+        if (Objects.equals(Security.getProperty(property), jdkDefault)) {
+            Security.setProperty(property, System.getProperty("sun.net.inetaddr." + key, TTL_SECONDS));
+        }
+    }
+}

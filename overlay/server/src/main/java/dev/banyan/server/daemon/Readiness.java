@@ -1,0 +1,81 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.ClusterView;
+import java.time.Duration;
+import java.util.ArrayList;
+import dev.banyan.server.admin.json.Health;
+import org.jspecify.annotations.Nullable;
+import java.util.List;
+import dev.banyan.overlay.TreeSnapshot;
+/**
+ * Decides the result of the health check. A core node that has entered its cluster must also have arrived: the members reach it, and its tree
+ * is theirs. That is required once for each admission, so that the failure of one node does not make the others unready. Thread-safe.
+ */
+final class Readiness {
+    /** Members of other groups do not respond, so a node concludes only after this time that it is alone in its group. */
+    private static final long DISCOVERY_NANOS = Duration.ofSeconds(5).toNanos();
+
+    /**
+     * What a node knows at one moment.
+     *
+     * @param listed the names of the group's core nodes according to the cluster, oldest first
+     * @param hasResponses see {@link dev.banyan.overlay.node.OverlayNode#hasResponses}
+     */
+    record Facts(ClusterView cluster, TreeSnapshot tree, List<String> listed, boolean hasResponses) {}
+
+    private final boolean isEdge;
+    private @Nullable Long admittedNanos;
+    private boolean arrived;
+
+    Readiness(boolean isEdge) {
+        this.isEdge = isEdge;
+    }
+
+    synchronized boolean hasArrived() {
+        return arrived;
+    }
+
+    synchronized Health judge(long nowNanos, Facts facts) {
+        List<String> problems = new ArrayList<>();
+        TreeSnapshot tree = facts.tree();
+        if (facts.cluster().state() != ClusterView.State.MEMBER) {
+            problems.add("not a member of the cluster: " + facts.cluster().state());
+            admittedNanos = null;
+            arrived = false;
+        } else if (isEdge) {
+            if (!facts.hasResponses() && tree.parent().isEmpty() && tree.children().isEmpty()) {
+                problems.add("no seed responds, and no other member is connected");
+            }
+        } else if (!arrived) {
+            long since = admittedNanos == null ? nowNanos : admittedNanos;
+            admittedNanos = since;
+            if (!facts.hasResponses()) {
+                problems.add("not yet reached by every core node");
+            }
+            if (tree.attached() && tree.parent().isEmpty() && isSeparate(facts, nowNanos - since)) {
+                problems.add("not yet in one tree with the other core nodes");
+            }
+            arrived = problems.isEmpty() && tree.attached();
+        }
+        if (!tree.attached()) {
+            problems.add("not attached to the group's tree");
+        }
+        return new Health(problems.isEmpty(), problems);
+    }
+
+    /** Whether the tree of this root lacks the group's oldest core node, or may lack it. */
+    private static boolean isSeparate(Facts facts, long memberForNanos) {
+        List<String> live = facts.cluster().members().stream()
+                .filter(member -> member.reachable() && List.of("Up", "WeaklyUp").contains(member.status()))
+                .map(ClusterView.Member::name)
+                .toList();
+        List<String> listed = facts.listed().stream().filter(live::contains).toList();
+        String self = facts.tree().self();
+        if (listed.stream().allMatch(self::equals)) {
+            return !live.stream().allMatch(self::equals) && memberForNanos < DISCOVERY_NANOS;
+        }
+        String oldest = listed.get(0);
+        return !oldest.equals(self)
+                && facts.tree().subtree().stream().noneMatch(node -> node.name().equals(oldest));
+    }
+}

@@ -1,0 +1,20 @@
+package dev.banyan.overlay.membership;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import dev.banyan.overlay.membership.core.PortState;
+import java.io.IOException;
+import dev.banyan.overlay.FreePorts;
+import org.junit.jupiter.api.Test;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+
+class ControlPortTest {
+    @Test
+    void tellsASilentListenerFromAClosedPort() throws IOException {
+        int port = FreePorts.next();
+        assertThat(ControlPort.state("localhost:" + port)).isEqualTo(PortState.CLOSED);
+        try (ServerSocket listener = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(ControlPort.state("localhost:" + listener.getLocalPort())).isEqualTo(PortState.OPEN);
+        }
+    }
+}
