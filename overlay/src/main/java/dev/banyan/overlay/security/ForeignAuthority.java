@@ -37,7 +37,7 @@ public final class ForeignAuthority {
         Path directory = trusted.getParent();
         return "its certificate was issued by a CA that is not in banyan.security.trusted here (" + trusted + "); "
                 + (directory != null && trusted.endsWith("identity/trusted.pem")
-                        ? "if the cluster was set up again, " + remedy(directory)
+                        ? "if this node is the one that belongs to a former cluster, " + remedy(directory)
                                 + "; if this node has missed a CA rotation, run 'banyan join' with a new token"
                         : "add that CA to the file, or give both nodes certificates from the same CA");
     }
