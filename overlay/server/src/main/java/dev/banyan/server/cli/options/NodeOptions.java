@@ -49,6 +49,19 @@ public final class NodeOptions {
                 : Path.of(System.getProperty("banyan.home", ""), "conf", "node.conf");
     }
 
+    /** The selected configuration file. */
+    public Path file() {
+        return config;
+    }
+
+    /** Selects the installation's file in place of an example node, and returns the selected file, which need not exist. */
+    public Path fileToSetUp() {
+        if (config.equals(Path.of("conf/node-1.conf"))) {
+            config = installed();
+        }
+        return config.toAbsolutePath().normalize();
+    }
+
     /** Returns the node's state directory, without validating other settings. */
     public Path stateDirectory() {
         String directory = (overrides.isEmpty()
@@ -107,7 +120,8 @@ public final class NodeOptions {
     /** The node's download settings, with the proxy and CA variables of this process. */
     public OriginSettings originSettings() {
         Section banyan = Section.at(settings().config(), "banyan");
-        return OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"));
+        return OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"))
+                .withTls(MirrorSettings.from(banyan.section("mirror")).tls());
     }
 
     /** Returns a client for the node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */
