@@ -50,6 +50,8 @@ class CoreRestartTest {
     /** A pull that takes longer counts as failed. */
     private static final Duration PULL_TIMEOUT = Duration.ofSeconds(30);
 
+    private static final String SPLIT = "rebuilding its control plane";
+
     @TempDir
     Path directory;
 
@@ -120,6 +122,11 @@ class CoreRestartTest {
             nodes.forEach(node -> awaitOk(node, "/health"));
         }
         addresses.keySet().forEach(node -> node.awaitTreeOf(5));
+        // Seeds of the latest release can found several clusters when they start together.
+        if (build.equals(CommandProcess.THIS_BUILD)) {
+            cores.forEach(node -> assertThat(node.output()).doesNotContain(SPLIT));
+        }
+        await().ignoreExceptions().until(() -> cores.stream().allMatch(node -> node.members() == 3));
     }
 
     private static List<String> seeds(int port) {
@@ -182,6 +189,8 @@ class CoreRestartTest {
 
     /** @param nameVanishes whether DNS caches the absence of the name, instead of its former address */
     private void restart(NodeProcess core, boolean keepState, boolean nameVanishes) throws Exception {
+        Map<NodeProcess, Integer> earlier = new HashMap<>();
+        cores.forEach(node -> earlier.put(node, node.equals(core) ? 0 : node.output().length()));
         core.signal("TERM");
         core.exitCode();
         move(core);
@@ -201,7 +210,7 @@ class CoreRestartTest {
         awaitOk(core, "/health");
         assertThat(core.members()).as(core.output()).isEqualTo(3);
         assertThat(core.get("/v1/tree").path("nodes").size()).as(core.output()).isGreaterThan(1);
-        cores.forEach(node -> assertThat(node.output()).doesNotContain("rebuilding its control plane"));
+        cores.forEach(node -> assertThat(node.output().substring(earlier.get(node))).doesNotContain(SPLIT));
     }
 
     private void awaitOk(NodeProcess node, String path) {
