@@ -35,7 +35,6 @@
     <netty.version>4.2.18.Final</netty.version>
     <!-- The version that applications may supply, as Spring Boot 3.5 does. Links are tested with it too. -->
     <older-netty.version>4.1.135.Final</older-netty.version>
-    <!-- The version that pekko-serialization-jackson uses. -->
     <jackson.version>2.21.6</jackson.version>
     <micrometer.version>1.18.0</micrometer.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -69,6 +68,13 @@
         <groupId>org.apache.pekko</groupId>
         <artifactId>pekko-bom_2.13</artifactId>
         <version>${pekko.version}</version>
+        <type>pom</type>
+        <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson</groupId>
+        <artifactId>jackson-bom</artifactId>
+        <version>${jackson.version}</version>
         <type>pom</type>
         <scope>import</scope>
       </dependency>
@@ -298,6 +304,32 @@
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The bundled libraries. Before the phase "package", tests run on classes that still use their original names. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.dataformat</groupId>
+      <artifactId>jackson-dataformat-cbor</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jdk8</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-parameter-names</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-scala_2.13</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.httpcomponents.client5</groupId>
+      <artifactId>httpclient5</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -359,6 +391,72 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.5.1</version>
+        </plugin>
+        <!-- Bundles the libraries that frameworks detect on the class path, under other names. They are optional dependencies. -->
+        <plugin>
+          <artifactId>maven-shade-plugin</artifactId>
+          <version>3.6.2</version>
+          <configuration>
+            <createDependencyReducedPom>false</createDependencyReducedPom>
+            <!-- Outside dev.banyan, so that Banyan's log level does not apply to them. -->
+            <relocations>
+              <relocation>
+                <pattern>com.fasterxml.jackson.dataformat.cbor</pattern>
+                <shadedPattern>banyan.shaded.com.fasterxml.jackson.dataformat.cbor</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>com.fasterxml.jackson.datatype.jdk8</pattern>
+                <shadedPattern>banyan.shaded.com.fasterxml.jackson.datatype.jdk8</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>com.fasterxml.jackson.module.paramnames</pattern>
+                <shadedPattern>banyan.shaded.com.fasterxml.jackson.module.paramnames</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>com.fasterxml.jackson.module.scala</pattern>
+                <shadedPattern>banyan.shaded.com.fasterxml.jackson.module.scala</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>org.apache.hc</pattern>
+                <shadedPattern>banyan.shaded.org.apache.hc</shadedPattern>
+                <!-- These loggers print credentials, so the configuration that disables them must still apply. -->
+                <excludes>
+                  <exclude>org.apache.hc.client5.http.headers</exclude>
+                  <exclude>org.apache.hc.client5.http.wire</exclude>
+                </excludes>
+              </relocation>
+              <relocation>
+                <pattern>org.publicsuffix</pattern>
+                <shadedPattern>banyan.shaded.org.publicsuffix</shadedPattern>
+              </relocation>
+            </relocations>
+            <!-- Service files would register the copies with the application. Each module's own NOTICE covers what it bundles. -->
+            <filters>
+              <filter>
+                <artifact>com.fasterxml.jackson.*:*</artifact>
+                <excludes>
+                  <exclude>META-INF/*</exclude>
+                  <exclude>META-INF/services/**</exclude>
+                  <exclude>META-INF/versions/**</exclude>
+                </excludes>
+              </filter>
+              <filter>
+                <artifact>org.apache.httpcomponents.*:*</artifact>
+                <excludes>
+                  <exclude>META-INF/*</exclude>
+                  <exclude>META-INF/services/**</exclude>
+                  <exclude>META-INF/versions/**</exclude>
+                </excludes>
+              </filter>
+            </filters>
+          </configuration>
+          <executions>
+            <execution>
+              <goals>
+                <goal>shade</goal>
+              </goals>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-dependency-plugin</artifactId>

@@ -20,13 +20,6 @@
     <dependency>
       <groupId>dev.banyan</groupId>
       <artifactId>banyan-tree-builder</artifactId>
-      <exclusions>
-        <!-- Compression of Pekko's Jackson serializer, which nodes do not enable. -->
-        <exclusion>
-          <groupId>at.yawk.lz4</groupId>
-          <artifactId>lz4-java</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.pekko</groupId>
@@ -57,11 +50,36 @@
       <groupId>org.apache.pekko</groupId>
       <artifactId>pekko-slf4j_2.13</artifactId>
     </dependency>
-    <!-- Handshakes of links; the version is the one of Pekko's BOM through pekko-serialization-jackson. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jsr310</artifactId>
+    </dependency>
+    <!-- Bundled in the tree builder's jar. -->
     <dependency>
       <groupId>com.fasterxml.jackson.dataformat</groupId>
       <artifactId>jackson-dataformat-cbor</artifactId>
-      <version>${jackson.version}</version>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.datatype</groupId>
+      <artifactId>jackson-datatype-jdk8</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-parameter-names</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- Scala types in JSON and CBOR values. The module is bundled, and needs Paranamer. -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.module</groupId>
+      <artifactId>jackson-module-scala_2.13</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>com.thoughtworks.paranamer</groupId>
+      <artifactId>paranamer</artifactId>
+      <version>2.8.3</version>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
@@ -109,10 +127,11 @@
       <groupId>com.github.luben</groupId>
       <artifactId>zstd-jni</artifactId>
     </dependency>
-    <!-- Downloads from origin servers. -->
+    <!-- Downloads from origin servers. Bundled. -->
     <dependency>
       <groupId>org.apache.httpcomponents.client5</groupId>
       <artifactId>httpclient5</artifactId>
+      <optional>true</optional>
     </dependency>
     <!-- Needed only by applications that use OverlayMetrics or OpenTelemetryTracer. -->
     <dependency>
@@ -165,6 +184,26 @@
         </plugin>
       </plugins>
     </pluginManagement>
+    <plugins>
+      <plugin>
+        <artifactId>maven-jar-plugin</artifactId>
+        <configuration>
+          <!-- The jar of an earlier build already contains the bundled libraries. -->
+          <forceCreation>true</forceCreation>
+        </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-shade-plugin</artifactId>
+        <configuration>
+          <artifactSet>
+            <includes>
+              <include>org.apache.httpcomponents.*:*</include>
+              <include>com.fasterxml.jackson.module:jackson-module-scala_2.13</include>
+            </includes>
+          </artifactSet>
+        </configuration>
+      </plugin>
+    </plugins>
   </build>
 
   <profiles>

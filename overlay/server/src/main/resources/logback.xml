@@ -8,6 +8,7 @@
   </appender>
   <!-- Its debug output has URLs and headers, with their credentials. -->
   <logger name="org.apache.hc" level="OFF" />
+  <logger name="banyan.shaded.org.apache.hc" level="OFF" />
   <root level="WARN">
     <appender-ref ref="stderr" />
   </root>

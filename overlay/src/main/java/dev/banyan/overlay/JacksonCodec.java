@@ -23,7 +23,7 @@ final class JacksonCodec<T> implements TopicCodec<T> {
         static final ObjectMapper CBOR = built(CBORMapper.builder());
 
         private static ObjectMapper built(MapperBuilder<?, ?> builder) {
-            return builder.addModules(ObjectMapper.findModules(ApplicationLoader.find()))
+            return builder.addModules(JacksonModules.find(ApplicationLoader.find()))
                     .disable(SerializationFeature.WRITE_DATES_AS_TIMESTAMPS)
                     .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
                     .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)

@@ -1,5 +1,8 @@
 package dev.banyan.overlay.node;
 
+import java.nio.file.Files;
+import java.util.HexFormat;
+import dev.banyan.overlay.Repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -177,6 +180,26 @@ class ControlMessagesTest {
                                 Optional.empty(),
                                 2_000_000,
                                 List.of(new SurveyMail.Option("a", "FORMER", 3, 4, 5))))))));
+    }
+
+    /** Each line has the serializer's identifier, the manifest and the bytes. */
+    @Test
+    void mailIsWrittenAndReadAsPekkosJacksonSerializerWroteIt() throws IOException {
+        List<String> lines = Files.readAllLines(
+                Repository.ROOT.resolve("overlay/src/test/resources/control-messages.txt"));
+        assertThat(lines).isNotEmpty().allSatisfy(line -> {
+            String[] fields = line.split(" ", -1);
+            byte[] bytes = HexFormat.of().parseHex(fields[2]);
+            Object read = serialization()
+                    .deserialize(bytes, Integer.parseInt(fields[0]), fields[1])
+                    .get();
+            Serializer serializer = serialization().findSerializerFor(read);
+
+            assertThat(mail()).contains(read);
+            assertThat(serializer.identifier()).hasToString(fields[0]);
+            assertThat(Serializers.manifestFor(serializer, read)).isEqualTo(fields[1]);
+            assertThat(written(read)).isEqualTo(bytes);
+        });
     }
 
     /** Artery drops what cannot be read; an error that is no exception would end the ActorSystem. */

@@ -2,7 +2,6 @@ package dev.banyan.tree.actor;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.exc.InvalidTypeIdException;
-import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import java.io.IOException;
 import java.io.NotSerializableException;
 import java.util.HashMap;
@@ -10,29 +9,28 @@ import java.util.Map;
 import java.util.Optional;
 import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.serialization.SerializerWithStringManifest;
-import org.apache.pekko.serialization.jackson.JacksonObjectMapperProvider;
 import org.jspecify.annotations.Nullable;
 
 /**
  * What actors of two nodes say to each other, as CBOR under names that never change, whatever becomes of the classes. The names are in
- * reference.conf, at {@code pekko.serialization.banyan}. Mail of a kind that this version does not know becomes {@link UnknownMail}, which no
+ * reference.conf, at {@code pekko.serialization.BINDING}. Mail of a kind that this version does not know becomes {@link UnknownMail}, which no
  * actor takes, and is counted.
  */
 public final class MailSerializer extends SerializerWithStringManifest {
-    private static final int IDENTIFIER = 7350;
-
+    private final int identifier;
     private final ObjectMapper mapper;
     private final Optional<UnknownMail.Counter> unknown;
     private final Map<String, Class<?>> classes = new HashMap<>();
     private final Map<Class<?>, String> names = new HashMap<>();
 
-    /** Called by Pekko. */
-    public MailSerializer(ExtendedActorSystem system) {
-        mapper = JacksonObjectMapperProvider.get(system).getOrCreate("jackson-cbor", Optional.of(new CBORFactory()));
+    /** Called by Pekko, with the serializer's name in {@code pekko.actor.serializers}. */
+    public MailSerializer(ExtendedActorSystem system, String binding) {
+        identifier = system.settings().config().getInt("pekko.actor.serialization-identifiers." + binding);
+        mapper = MailMapper.create(system);
         unknown = system.settings().setup().get(UnknownMail.Counter.class);
         system.settings()
                 .config()
-                .getConfig("pekko.serialization.banyan")
+                .getConfig("pekko.serialization." + binding)
                 .root()
                 .unwrapped()
                 .forEach((name, type) -> {
@@ -47,20 +45,20 @@ public final class MailSerializer extends SerializerWithStringManifest {
         try {
             return Class.forName(type, false, loader);
         } catch (ClassNotFoundException e) {
-            throw new IllegalArgumentException("pekko.serialization.banyan names an unknown class: " + type, e);
+            throw new IllegalArgumentException("pekko.serialization names an unknown class: " + type, e);
         }
     }
 
     @Override
     public int identifier() {
-        return IDENTIFIER;
+        return identifier;
     }
 
     @Override
     public String manifest(Object mail) {
         String name = names.get(mail.getClass());
         if (name == null) {
-            throw new IllegalArgumentException(mail.getClass() + " has no name in pekko.serialization.banyan");
+            throw new IllegalArgumentException(mail.getClass() + " has no name in pekko.serialization");
         }
         return name;
     }

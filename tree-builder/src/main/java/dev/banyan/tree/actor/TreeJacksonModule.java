@@ -24,8 +24,7 @@ import dev.banyan.tree.site.SiteMessage;
 import java.util.List;
 
 /**
- * Gives tree messages the format of {@link MessageSchema} in Pekko's Jackson serializer, which core nodes use among each other. It is named in
- * reference.conf, hence public.
+ * Gives tree messages the format of {@link MessageSchema} in {@link MailSerializer}, which core nodes use among each other.
  */
 public final class TreeJacksonModule extends SimpleModule {
     private static final long serialVersionUID = 1;

@@ -43,11 +43,6 @@ public final class PekkoConfig {
     private static final List<String> LOADED_ON_DEMAND = List.of(
             "org.apache.pekko.serialization.SerializationExtension$", "org.apache.pekko.stream.SystemMaterializer$");
 
-    private static final String JACKSON_MODULES = "pekko.serialization.jackson.jackson-modules";
-
-    /** No message has a Scala type. The module is slow to load, and applications may exclude it. */
-    private static final String SCALA_MODULE = "com.fasterxml.jackson.module.scala.DefaultScalaModule";
-
     private PekkoConfig() {}
 
     /** The configuration with what {@code banyan.light} means for Banyan's own threads. */
@@ -78,8 +73,7 @@ public final class PekkoConfig {
                 BuildVersion.get(),
                 VersionCheck.KEY,
                 WireVersions.OWN.toString()));
-        Config complete = over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
-        return without(complete, JACKSON_MODULES, List.of(SCALA_MODULE));
+        return over(needed, settings, config).withValue("pekko.cluster.roles", roles(settings, config));
     }
 
     /** The configuration of an edge node's local ActorSystem. */

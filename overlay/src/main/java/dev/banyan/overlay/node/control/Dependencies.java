@@ -24,8 +24,7 @@ public final class Dependencies {
             new PekkoModule("pekko-cluster", "cluster.ClusterMessage"),
             new PekkoModule("pekko-distributed-data", "cluster.ddata.ReplicatedData"),
             new PekkoModule("pekko-remote", "remote.artery.InboundContext"),
-            new PekkoModule("pekko-protobuf-v3", "protobufv3.internal.MessageLiteOrBuilder"),
-            new PekkoModule("pekko-serialization-jackson", "serialization.jackson.JacksonObjectMapperProviderSetup"));
+            new PekkoModule("pekko-protobuf-v3", "protobufv3.internal.MessageLiteOrBuilder"));
 
     private Dependencies() {}
 
