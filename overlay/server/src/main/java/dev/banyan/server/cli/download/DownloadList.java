@@ -1,25 +1,21 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.Origin;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.server.cli.transfer.FileNames;
-import java.text.Normalizer;
-import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
+import java.util.ArrayList;
+import dev.banyan.overlay.FetchOptions;
 import java.util.Optional;
-import java.util.regex.Pattern;
+import java.util.Locale;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import java.text.Normalizer;
+import java.util.BitSet;
 
-/** A validated list of downloads. Each line has the form {@code URL [sha256:HEX] [out=NAME] [# comment]}. */
-record DownloadList(List<Entry> entries) {
-    private static final Pattern COMMENT = Pattern.compile("(?s)(^|\\h)#.*");
-    private static final Pattern NAME = Pattern.compile("\\hout=");
-    private static final Pattern SPACE = Pattern.compile("\\h+");
-    /** Concatenated files have byte order marks between their lines. */
-    private static final Pattern MARGIN = Pattern.compile("^[\\h\\uFEFF]+|(?<!\\h)\\h+$");
+/**
+ * A validated list of downloads, one for each {@link ListLine}. It keeps the text and parses an entry on request, because parsed entries take
+ * ten times the memory. Any thread may read it.
+ */
+final class DownloadList {
+    /** Bounds the time of the validation. */
+    static final int ENTRIES_MAX = 500_000;
 
     /**
      * One download.
@@ -29,8 +25,18 @@ record DownloadList(List<Entry> entries) {
      */
     record Entry(int line, HttpUrl url, FetchOptions options, String name) {}
 
-    DownloadList {
-        entries = List.copyOf(entries);
+    /** The position of a line in the text. */
+    private record Span(int line, int start, int end) {}
+
+    private final String text;
+    private final FetchOptions options;
+    private final boolean writesFiles;
+    private final List<Span> spans = new ArrayList<>();
+
+    private DownloadList(String text, FetchOptions options, boolean writesFiles) {
+        this.text = text;
+        this.options = options;
+        this.writesFiles = writesFiles;
     }
 
     /**
@@ -40,108 +46,105 @@ record DownloadList(List<Entry> entries) {
      * @throws IllegalArgumentException naming the first invalid line, but not its text, which may contain secrets
      */
     static DownloadList parse(String text, FetchOptions options, boolean writesFiles) {
-        Map<String, Entry> entries = new LinkedHashMap<>();
-        int number = 0;
-        for (String line : text.lines().toList()) {
-            number++;
-            String content = trim(COMMENT.matcher(trim(line)).replaceFirst(""));
-            if (!content.isEmpty()) {
-                Entry entry = entry(number, content, options, writesFiles);
-                String key =
-                        writesFiles ? fold(entry.name()) : entry.url().toUri().toString();
-                entries.merge(key, entry, DownloadList::merge);
-            }
-        }
-        if (writesFiles) {
-            requireNoFileIsADirectory(entries);
-        }
-        DownloadList list = new DownloadList(List.copyOf(entries.values()));
-        if (!options.headers().isEmpty()) {
-            list.requireOneServer();
-        }
+        DownloadList list = new DownloadList(text, options, writesFiles);
+        list.addAll(lines(text));
         return list;
     }
 
-    private static String trim(String text) {
-        return MARGIN.matcher(text).replaceAll("");
+    int size() {
+        return spans.size();
     }
 
-    /** Some file systems ignore case and Unicode normalization. */
-    private static String fold(String name) {
-        return Normalizer.normalize(name, Normalizer.Form.NFC).toLowerCase(Locale.ROOT);
+    Entry get(int index) {
+        return entry(spans.get(index));
     }
 
-    private static Entry entry(int line, String text, FetchOptions common, boolean writesFiles) {
-        String[] halves = NAME.split(text, 2);
-        String[] fields = SPACE.split(trim(halves[0]), 2);
-        HttpUrl url;
-        try {
-            url = HttpUrl.of(Origin.requireUri(fields[0]));
-        } catch (IllegalArgumentException e) {
-            throw invalid(line, "expected a valid http:// or https:// URL at the start of the line");
-        }
-        FetchOptions options;
-        try {
-            options = fields.length == 1 ? common : common.withDigest(fields[1]);
-        } catch (IllegalArgumentException e) {
-            throw invalid(
-                    line,
-                    "expected 'URL [sha256:HEX] [out=NAME]' with 64 hexadecimal digits;"
-                            + " write a space in a URL as %20");
-        }
-        if (!writesFiles) {
-            return new Entry(line, url, options, "");
-        }
-        String name = halves.length == 2 ? halves[1] : url.lastSegment();
-        if (name.contains("sha256:") && halves.length == 2) {
-            throw invalid(line, "the digest must precede out=NAME");
-        }
-        if (!Arrays.stream(name.split("/", -1)).allMatch(FileNames::isValid)
-                || name.chars().anyMatch(c -> c == '\\' || Character.isISOControl(c))) {
-            throw invalid(
-                    line,
-                    halves.length == 2
-                            ? "out=NAME must be a relative path inside the output directory, separated by '/'"
-                            : "the URL does not end with a file name; add out=NAME");
-        }
-        return new Entry(line, url, options, name);
-    }
-
-    private static Entry merge(Entry first, Entry second) {
-        if (!first.url().equals(second.url()) || !first.name().equals(second.name())) {
-            throw invalid(second.line(), "line " + first.line() + " has the same output name; change it with out=NAME");
-        }
-        Optional<String> digest = second.options().digest();
-        if (digest.isEmpty()) {
-            return first;
-        }
-        if (first.options().digest().isPresent() && !first.options().digest().equals(digest)) {
-            throw invalid(second.line(), "line " + first.line() + " has the same URL with a different digest");
-        }
-        return second;
-    }
-
-    private static void requireNoFileIsADirectory(Map<String, Entry> byName) {
-        byName.forEach((name, entry) -> {
-            for (int slash = name.indexOf('/'); slash >= 0; slash = name.indexOf('/', slash + 1)) {
-                Entry file = byName.get(name.substring(0, slash));
-                if (file != null) {
-                    throw invalid(entry.line(), "its directory is the output file of line " + file.line());
+    /** Returns the lines that are neither blank nor comments. */
+    private static List<Span> lines(String text) {
+        List<Span> lines = new ArrayList<>();
+        int start = 0;
+        for (int number = 1; start < text.length(); number++) {
+            int end = start;
+            while (end < text.length() && text.charAt(end) != '\n' && text.charAt(end) != '\r') {
+                end++;
+            }
+            while (start < end && ListLine.isMargin(text.charAt(start))) {
+                start++;
+            }
+            if (start < end && text.charAt(start) != '#') {
+                if (lines.size() == ENTRIES_MAX) {
+                    throw invalid(number, "a list can have at most " + ENTRIES_MAX + " entries; split it");
                 }
+                lines.add(new Span(number, start, end));
+            }
+            start = end + (text.startsWith("\r\n", end) ? 2 : 1);
+        }
+        return lines;
+    }
+
+    private void addAll(List<Span> lines) {
+        if (lines.isEmpty()) {
+            return;
+        }
+        Entry first = entry(lines.get(0));
+        NameIndex names = new NameIndex(lines.size(), index -> key(get(index)));
+        BitSet nested = new BitSet();
+        for (Span span : lines) {
+            Entry entry = entry(span);
+            requireSameServer(first, entry);
+            int known = names.putIfAbsent(key(entry), size());
+            if (known == NameIndex.NONE) {
+                nested.set(size(), entry.name().contains("/"));
+                spans.add(span);
+            } else if (addsDigest(get(known), entry)) {
+                spans.set(known, span);
+            }
+        }
+        nested.stream().mapToObj(this::get).forEach(entry -> {
+            int file = names.ancestorOf(key(entry));
+            if (file != NameIndex.NONE) {
+                throw invalid(entry.line(), "its directory is the output file of line " + get(file).line());
             }
         });
     }
 
-    /** Any header may be a credential, whatever its name. */
-    private void requireOneServer() {
-        for (Entry entry : entries) {
-            Entry first = entries.get(0);
-            if (!entry.url().server().equals(first.url().server())) {
-                throw invalid(
-                        entry.line(),
-                        "the server differs from that of line " + first.line()
-                                + ", and both would receive the headers (-H); use one list per server, or ~/.netrc");
-            }
+    private Entry entry(Span span) {
+        try {
+            ListLine line = ListLine.parse(text.substring(span.start(), span.end()), writesFiles);
+            return new Entry(span.line(), line.url(), line.digest().map(options::withDigest).orElse(options), line.name());
+        } catch (IllegalArgumentException e) {
+            throw invalid(span.line(), String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Some file systems ignore case and Unicode normalization. */
+    private String key(Entry entry) {
+        HttpUrl url = entry.url();
+        return writesFiles
+                ? Normalizer.normalize(entry.name(), Normalizer.Form.NFC).toLowerCase(Locale.ROOT)
+                : url.userInfo() + "@" + url.server() + url.target();
+    }
+
+    /** Rejects a second entry with the same key unless it repeats the first. */
+    private static boolean addsDigest(Entry first, Entry second) {
+        if (!first.url().equals(second.url()) || !first.name().equals(second.name())) {
+            throw invalid(second.line(), "line " + first.line() + " has the same output name; change it with out=NAME");
+        }
+        Optional<String> known = first.options().digest();
+        Optional<String> digest = second.options().digest();
+        if (known.isPresent() && digest.isPresent() && !known.equals(digest)) {
+            throw invalid(second.line(), "line " + first.line() + " has the same URL with a different digest");
+        }
+        return digest.isPresent();
+    }
+
+    /** Applies only with headers. Any header may be a credential, whatever its name. */
+    private void requireSameServer(Entry first, Entry entry) {
+        if (!options.headers().isEmpty() && !entry.url().server().equals(first.url().server())) {
+            throw invalid(
+                    entry.line(),
+                    "the server differs from that of line " + first.line()
+                            + ", and both would receive the headers (-H); use one list per server, or ~/.netrc");
         }
     }
 

@@ -1,10 +1,11 @@
 package dev.banyan.server.cli.download;
 
+import java.util.Collections;
+import java.util.concurrent.atomic.AtomicInteger;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Progress;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -16,8 +17,9 @@ import java.util.function.BiConsumer;
 /** Runs the entries of a list concurrently, and combines their progress in one bar. */
 final class ListRunner {
     private final Console console;
-    private final List<DownloadList.Entry> entries;
+    private final DownloadList entries;
     private final Progress bar;
+    private final AtomicInteger next = new AtomicInteger();
 
     // Guarded by this, as is the bar.
     private long doneBytes;
@@ -27,7 +29,7 @@ final class ListRunner {
 
     ListRunner(Console console, DownloadList list, Progress bar) {
         this.console = console;
-        this.entries = list.entries();
+        this.entries = list;
         this.bar = bar;
     }
 
@@ -37,12 +39,11 @@ final class ListRunner {
      * @throws CommandFailedException if the list is empty, or at the end if any entry failed
      */
     void run(int parallel, BiConsumer<DownloadList.Entry, Progress> work) {
-        if (entries.isEmpty()) {
+        if (entries.size() == 0) {
             // The command that generates the list may have failed.
             throw new CommandFailedException("the list (-i) has no entries; write one URL per line", ExitCode.USAGE);
         }
-        List<Callable<Boolean>> tasks = new ArrayList<>();
-        entries.forEach(entry -> tasks.add(() -> attempt(entry, work)));
+        List<Callable<Integer>> tasks = Collections.nCopies(parallel, () -> drain(work));
         ExecutorService workers = Executors.newFixedThreadPool(parallel, task -> {
             Thread thread = new Thread(task, "banyan-list");
             thread.setDaemon(true);
@@ -50,8 +51,8 @@ final class ListRunner {
         });
         int failed = 0;
         try {
-            for (Future<Boolean> succeeded : workers.invokeAll(tasks)) {
-                failed += succeeded.get() ? 0 : 1;
+            for (Future<Integer> failures : workers.invokeAll(tasks)) {
+                failed += failures.get();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -59,12 +60,32 @@ final class ListRunner {
         } catch (ExecutionException e) {
             throw e.getCause() instanceof RuntimeException known ? known : new IllegalStateException(e.getCause());
         } finally {
+            next.set(entries.size());
             workers.shutdownNow();
         }
         if (failed > 0) {
             throw new CommandFailedException(
                     failed + " of " + entries.size() + " entries failed; repeat the command to retry");
         }
+    }
+
+    /** Runs entries until none is left, and returns how many failed. The first unexpected failure is thrown only then. */
+    private int drain(BiConsumer<DownloadList.Entry, Progress> work) {
+        int failed = 0;
+        RuntimeException unexpected = null;
+        for (int index = next.getAndIncrement(); index < entries.size(); index = next.getAndIncrement()) {
+            try {
+                failed += attempt(entries.get(index), work) ? 0 : 1;
+            } catch (RuntimeException e) {
+                unexpected = unexpected == null ? e : unexpected;
+            }
+            // An entry's timeout must not interrupt the next entry.
+            Thread.interrupted();
+        }
+        if (unexpected != null) {
+            throw unexpected;
+        }
+        return failed;
     }
 
     private boolean attempt(DownloadList.Entry entry, BiConsumer<DownloadList.Entry, Progress> work) {

@@ -111,6 +111,20 @@ class DownloadListTest {
     }
 
     @Test
+    void checksTheDigestInAFragment() {
+        assertThat(get("~a\n~a#sha256=" + "0".repeat(64) + "\n~b#" + DIGEST)).isEqualTo(ExitCode.FAILED);
+        assertThat(out("a")).doesNotExist();
+        assertThat(out("b")).hasBinaryContent(CONTENT);
+    }
+
+    @Test
+    void rejectsTooManyEntriesAndOverlongLines() {
+        assertThat(get("~a\n".repeat(DownloadList.ENTRIES_MAX + 1))).isEqualTo(ExitCode.USAGE);
+        assertThat(get("~" + "a".repeat(70_000))).isEqualTo(ExitCode.USAGE);
+        assertThat(console.err()).contains("split it", "line 1: longer than");
+    }
+
+    @Test
     void rejectsAnEmptyList() {
         assertThat(get("# nothing")).isEqualTo(ExitCode.USAGE);
         assertThat(console.err()).contains("no entries");

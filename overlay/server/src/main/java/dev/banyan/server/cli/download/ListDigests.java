@@ -1,0 +1,86 @@
+package dev.banyan.server.cli.download;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.Locale;
+import java.util.List;
+import java.util.ArrayList;
+import java.util.regex.Matcher;
+/** Recognizes the digests in a line of a download list. Each is either returned as {@code sha256:HEX} or rejected. */
+final class ListDigests {
+    private static final String LABEL = "(?:sha-?\\d{0,3}(?:[-_/]\\d{3})?|md\\d|blake\\w{1,6}|b[23]|crc\\w{0,6}|adler32"
+            + "|xxh\\w{0,6}|checksum|digest|hash|integrity)(?:sum)?";
+
+    /** Subresource Integrity has a hyphen after the algorithm. */
+    private static final String LABELLED = LABEL + "(?:[:=]\\h?[\\w+/:=-]{8}|-[\\w+/]{22})";
+
+    private static final String BARE = "\\p{XDigit}{32,}+(?![\\w./-])";
+    private static final String ANY = "(?:" + LABELLED + "|" + BARE + ")";
+
+    private static final Pattern SHA256 = Pattern.compile("(?i)(?:checksum=)?sha-?256[:=]\\h?(\\p{XDigit}{64})");
+    private static final Pattern IN_FRAGMENT = Pattern.compile("(?i)\\b(?:" + LABEL + "[:=]|" + ANY + ")");
+    private static final Pattern IN_COMMENT = Pattern.compile("(?is)#(?:\\h*+|\\H.*\\b)" + LABELLED);
+    private static final Pattern IN_NAME =
+            Pattern.compile("(?i)sha256:|\\h" + LABEL + "[:=]\\H|[\\h,;|#@:][-(\\[\"']{0,2}" + ANY + "|\\h\\w++=" + BARE);
+
+    /** A further column of a table. A list of hexadecimal identifiers is part of the URL. */
+    private static final Pattern APPENDED =
+            Pattern.compile("(?i)[,;|]\"?(?:" + LABELLED + "|(?<!\\p{XDigit}{32}.)" + BARE + ")");
+
+    /** The convention of go-getter, which Terraform and Nomad use. */
+    private static final Pattern PARAMETER = Pattern.compile("(?i)[?&]checksum=(" + LABEL + ":[^&]*)");
+
+    private ListDigests() {}
+
+    /** Parses text that must be a digest. */
+    static String parse(String text) {
+        Matcher digest = SHA256.matcher(text);
+        if (!digest.matches()) {
+            throw new IllegalArgumentException("expected 'URL [sha256:HEX] [out=NAME]' with 64 hexadecimal digits;"
+                    + " other digests cannot be checked; write a space in a URL as %20");
+        }
+        return "sha256:" + digest.group(1).toLowerCase(Locale.ROOT);
+    }
+
+    /** Returns the digests in a URL's fragment and {@code checksum} parameter. The rest of it is for the origin to interpret. */
+    static List<String> ofUrl(String url) {
+        String[] halves = url.split("#", 2);
+        if (APPENDED.matcher(halves[0]).find()) {
+            throw new IllegalArgumentException("separate the digest from the URL with a space;"
+                    + " if it is part of the URL, percent-encode the character before it");
+        }
+        List<String> digests = new ArrayList<>();
+        if (halves[0].contains("?")) {
+            PARAMETER.matcher(halves[0]).results().forEach(found -> digests.add(parse(found.group(1))));
+        }
+        if (halves.length == 2) {
+            for (String part : halves[1].replaceAll("(?i)%3[AD]", "=").split("&", -1)) {
+                if (IN_FRAGMENT.matcher(part).find()) {
+                    digests.add(parse(part));
+                }
+            }
+        }
+        return digests;
+    }
+
+    /** Returns the digest with which a trailing comment starts, unless the comment is prose. */
+    static Optional<String> ofComment(String comment) {
+        if (comment.isEmpty() || !IN_COMMENT.matcher(comment).lookingAt()) {
+            return Optional.empty();
+        }
+        String text = comment.substring(1).strip();
+        if (!SHA256.matcher(text).matches()) {
+            throw new IllegalArgumentException("the digest after '#' would not be checked;"
+                    + " write sha256:HEX after the URL, or move the comment to a line of its own");
+        }
+        return Optional.of(parse(text));
+    }
+
+    /** Rejects a digest that would become part of an unquoted name. */
+    static void requireNoneIn(String name) {
+        if (IN_NAME.matcher(name).find()) {
+            throw new IllegalArgumentException(
+                    "the digest must precede out=NAME, as sha256:HEX; if it is part of the name, quote the name");
+        }
+    }
+}

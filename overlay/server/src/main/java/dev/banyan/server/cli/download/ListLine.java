@@ -1,0 +1,148 @@
+package dev.banyan.server.cli.download;
+
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.Objects;
+import java.util.Set;
+import dev.banyan.server.cli.transfer.FileNames;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+/**
+ * A line of a download list: {@code URL [sha256:HEX] [out=NAME] [# comment]}. A line that can be read in two ways is rejected.
+ *
+ * @param name the path below the output directory; empty if no file is written
+ */
+record ListLine(HttpUrl url, Optional<String> digest, String name) {
+    private static final int LENGTH_MAX = 65_536;
+    private static final Pattern SPACE = Pattern.compile("\\h+");
+    private static final Pattern COMMENT = Pattern.compile("\\h#");
+    private static final Pattern NAME = Pattern.compile("\\hout=\\h*+");
+    private static final Pattern QUOTED = Pattern.compile("(?s)(\"[^\"]*+\"|'[^']*+')(?:\\h++(#.*))?");
+    private static final Pattern EXTENSION = Pattern.compile("\\.\\d?[A-Za-z]\\w{0,11}$");
+    private static final Pattern SCHEME = Pattern.compile("(?i)([a-z0-9,;|])?https?://");
+
+    /** The options of aria2's lists. Other words with an equals sign, such as {@code lr=0.1}, occur in names. */
+    private static final Pattern OPTION = Pattern.compile(
+            "(?i)\\h(?:out|dir|header|referer|split|continue|pause|timeout|gid|[a-z]*+-[a-z-]++)=|\\hhttps?://");
+
+    /** Removes surrounding spaces, and the byte order marks that concatenated files have between their lines. */
+    private static String trim(String text) {
+        int start = 0;
+        int end = text.length();
+        while (start < end && isMargin(text.charAt(start))) {
+            start++;
+        }
+        while (start < end && isMargin(text.charAt(end - 1))) {
+            end--;
+        }
+        return text.substring(start, end);
+    }
+
+    static boolean isMargin(char c) {
+        return c == '\t' || c == '\uFEFF' || Character.isSpaceChar(c);
+    }
+
+    /** @throws IllegalArgumentException without the line's text, which may contain secrets */
+    static ListLine parse(String line, boolean writesFile) {
+        if (line.length() > LENGTH_MAX) {
+            throw new IllegalArgumentException("longer than " + LENGTH_MAX + " characters; write one URL per line");
+        }
+        String[] halves = SPACE.split(trim(line), 2);
+        HttpUrl url = url(halves[0]);
+        Fields fields = halves.length == 1 ? Fields.NONE : Fields.of(" " + halves[1]);
+        Set<String> digests = new TreeSet<>(ListDigests.ofUrl(halves[0]));
+        if (!fields.digest().isEmpty()) {
+            digests.add(ListDigests.parse(fields.digest()));
+        }
+        if (digests.size() > 1) {
+            throw new IllegalArgumentException("the line has different digests; remove the wrong one");
+        }
+        if (fields.name().isEmpty() && fields.digest().isEmpty() && continues(url.path(), fields.comment())) {
+            throw new IllegalArgumentException("write ' #' in a URL as %20%23, or start the comment with '# '");
+        }
+        if (!fields.quoted()) {
+            fields.name().ifPresent(ListDigests::requireNoneIn);
+        }
+        return new ListLine(
+                url,
+                digests.isEmpty() ? ListDigests.ofComment(fields.comment()) : Optional.of(digests.iterator().next()),
+                writesFile ? name(url, fields) : "");
+    }
+
+    /** What follows the URL. */
+    private record Fields(String digest, Optional<String> name, boolean quoted, String comment) {
+        static final Fields NONE = new Fields("", Optional.empty(), false, "");
+
+        static Fields of(String text) {
+            Matcher hash = COMMENT.matcher(text);
+            int end = hash.find() ? hash.start() : text.length();
+            String comment = trim(text.substring(end));
+            Matcher name = NAME.matcher(text).region(0, end);
+            if (!name.find()) {
+                return new Fields(trim(text.substring(0, end)), Optional.empty(), false, comment);
+            }
+            String digest = trim(text.substring(0, name.start()));
+            Matcher quoted = QUOTED.matcher(text).region(name.end(), text.length());
+            if (!quoted.matches()) {
+                return new Fields(digest, Optional.of(trim(text.substring(name.end(), end))), false, comment);
+            }
+            String inner = text.substring(quoted.start(1) + 1, quoted.end(1) - 1);
+            return new Fields(digest, Optional.of(inner), true, Objects.requireNonNullElse(quoted.group(2), ""));
+        }
+    }
+
+    private static HttpUrl url(String text) {
+        HttpUrl url;
+        try {
+            url = HttpUrl.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException("expected a valid http:// or https:// URL at the start of the line");
+        }
+        // Archives and proxies take a URL after '/' or '='.
+        if (text.indexOf("://") != text.lastIndexOf("://")) {
+            Matcher second = SCHEME.matcher(text);
+            if (second.find(1) && second.group(1) != null) {
+                throw new IllegalArgumentException(
+                        "two URLs are joined; write one per line, or percent-encode the second if it is part of the first");
+            }
+        }
+        return url;
+    }
+
+    private static String name(HttpUrl url, Fields fields) {
+        boolean given = fields.name().isPresent();
+        String name = fields.name().orElseGet(url::lastSegment);
+        if (given && !fields.quoted()) {
+            if (name.startsWith("\"") || OPTION.matcher(name).find()) {
+                throw new IllegalArgumentException("only a comment may follow out=NAME or out=\"NAME\"");
+            }
+            if (continues(name, fields.comment())) {
+                throw new IllegalArgumentException("quote a name that contains ' #', or start the comment with '# '");
+            }
+        }
+        if (!isRelativePath(name)) {
+            throw new IllegalArgumentException(given
+                    ? "out=NAME must be a relative path inside the output directory, separated by '/'"
+                    : "the URL does not end with a file name; add out=NAME");
+        }
+        return name;
+    }
+
+    private static boolean isRelativePath(String name) {
+        for (String segment : name.split("/", -1)) {
+            if (!FileNames.isValid(segment)) {
+                return false;
+            }
+        }
+        return name.chars().noneMatch(c -> c == '\\' || Character.isISOControl(c));
+    }
+
+    /** Whether a comment looks like the rest of the file name before it, as in {@code Track #1.bin}. */
+    private static boolean continues(String name, String comment) {
+        return comment.length() > 1
+                && !isMargin(comment.charAt(1))
+                && !EXTENSION.matcher(name).find()
+                && (Character.isDigit(comment.charAt(1)) || EXTENSION.matcher(comment).find());
+    }
+}

@@ -1,0 +1,61 @@
+package dev.banyan.server.cli.download;
+
+import java.util.Arrays;
+import java.util.function.IntFunction;
+/** Finds the entries of a list by name. It stores only hashes, because the names of a long list do not fit into a small heap. */
+final class NameIndex {
+    static final int NONE = -1;
+
+    // FNV-1a, which yields the hashes of all prefixes in one pass.
+    private static final long BASIS = 0xcbf29ce484222325L;
+    private static final long PRIME = 0x100000001b3L;
+
+    private final long[] hashes;
+    private final int[] entries;
+    private final IntFunction<String> names;
+
+    /** @param names returns the name of an entry that was added */
+    NameIndex(int countMax, IntFunction<String> names) {
+        this.hashes = new long[2 * countMax + 1];
+        this.entries = new int[hashes.length];
+        this.names = names;
+        Arrays.fill(entries, NONE);
+    }
+
+    /** Adds an entry and returns {@link #NONE}, or returns the entry that already has the name. */
+    int putIfAbsent(String name, int entry) {
+        long hash = BASIS;
+        for (int i = 0; i < name.length(); i++) {
+            hash = (hash ^ name.charAt(i)) * PRIME;
+        }
+        int slot = slot(hash, name, name.length());
+        int known = entries[slot];
+        if (known == NONE) {
+            hashes[slot] = hash;
+            entries[slot] = entry;
+        }
+        return known;
+    }
+
+    /** Returns an entry whose name is a directory in the path, or {@link #NONE}. */
+    int ancestorOf(String path) {
+        long hash = BASIS;
+        int found = NONE;
+        for (int i = 0; i < path.length() && found == NONE; i++) {
+            if (path.charAt(i) == '/') {
+                found = entries[slot(hash, path, i)];
+            }
+            hash = (hash ^ path.charAt(i)) * PRIME;
+        }
+        return found;
+    }
+
+    private int slot(long hash, String name, int length) {
+        int slot = Math.floorMod(Long.hashCode(hash), entries.length);
+        while (entries[slot] != NONE
+                && !(hashes[slot] == hash && names.apply(entries[slot]).equals(name.substring(0, length)))) {
+            slot = (slot + 1) % entries.length;
+        }
+        return slot;
+    }
+}
