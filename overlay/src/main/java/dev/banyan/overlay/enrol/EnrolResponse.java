@@ -1,5 +1,6 @@
 package dev.banyan.overlay.enrol;
 
+import java.io.IOException;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.security.Certificates;
@@ -33,6 +34,13 @@ public sealed interface EnrolResponse {
         public Granted {
             if (chain.isEmpty() || trusted.isEmpty()) {
                 throw new IllegalArgumentException("a grant needs a certificate and a CA");
+            }
+        }
+
+        /** Verifies the certificate against the CAs that came with it, which issuers of earlier releases omit to do. */
+        void requireAnchored() throws IOException {
+            if (!Certificates.isAnchored(chain, trusted)) {
+                throw new IOException("the issued certificate does not verify against the issuer's CA; upgrade the issuer");
             }
         }
     }

@@ -126,6 +126,7 @@ public record IdentityDirectory(Path path) {
     /** Stores a certificate for {@link #keys}, with the settings that came with it. */
     public void store(String name, EnrolResponse.Granted granted, IssuerLocation issuer, Declaration declaration)
             throws IOException {
+        granted.requireAnchored();
         Map<String, Object> settings = Map.of(
                 "name", name,
                 "cluster", granted.cluster(),

@@ -197,6 +197,7 @@ public final class Renewal {
         }
         // The issuer's own file is the original, and the operator may just have edited it.
         if (files.equals(identity.files()) && local == null) {
+            granted.requireAnchored();
             SecretFiles.write(Content.of(files.trusted(), granted.trusted()));
         } else if (!Certificates.isAnchored(granted.chain(), PemFile.readCertificates(files.trusted()))) {
             throw new IOException(

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.security;
 
+import java.security.GeneralSecurityException;
 import java.security.Key;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -32,11 +33,24 @@ public final class CertificateChain {
             X509Certificate last = next.get();
             next = certificates.stream()
                     .filter(other -> !chain.contains(other))
-                    .filter(other -> other.getSubjectX500Principal().equals(last.getIssuerX500Principal()))
+                    .filter(other -> hasIssued(other, last))
                     .findFirst();
             next.ifPresent(chain::add);
         }
         return chain;
+    }
+
+    /** Whether the CA signed the certificate. Its name alone does not tell, because a CA may keep it when it changes its key. */
+    public static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
+        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
+            return false;
+        }
+        try {
+            certificate.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException e) {
+            return false;
+        }
     }
 
     /** How such a key signs, as the JDK calls it. */

@@ -1,7 +1,6 @@
 package dev.banyan.overlay.security;
 
 import dev.banyan.tree.config.Section;
-import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -41,23 +40,11 @@ public record Expiry(String subject, Instant since, Instant at) {
         for (int length = 1; ; length++) {
             X509Certificate last = chain.get(length - 1);
             Optional<X509Certificate> authority =
-                    trusted.stream().filter(ca -> hasIssued(ca, last)).max(byEnd);
+                    trusted.stream().filter(ca -> CertificateChain.hasIssued(ca, last)).max(byEnd);
             if (authority.isPresent() || length == chain.size()) {
                 return new NodeTls.Ends(
                         of(Collections.min(chain.subList(0, length), byEnd)), authority.map(Expiry::of));
             }
-        }
-    }
-
-    private static boolean hasIssued(X509Certificate authority, X509Certificate certificate) {
-        if (!authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())) {
-            return false;
-        }
-        try {
-            certificate.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException e) {
-            return false;
         }
     }
 

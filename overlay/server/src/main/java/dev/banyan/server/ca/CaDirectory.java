@@ -97,6 +97,10 @@ public record CaDirectory(Path path) {
             throw new IOException("the CA in " + path + " expired at "
                     + authority.certificate().getNotAfter().toInstant() + "; create a new one in another directory");
         }
+        if (authority.certificate().getNotBefore().toInstant().isAfter(now)) {
+            throw new IOException("the CA in " + path + " is not valid before "
+                    + authority.certificate().getNotBefore().toInstant() + "; check this machine's clock");
+        }
         Set<X509Certificate> trusted = new LinkedHashSet<>(List.of(authority.certificate()));
         for (Path other : request.alsoTrusted()) {
             trusted.addAll(PemFile.readCertificates(other));
@@ -149,9 +153,10 @@ public record CaDirectory(Path path) {
         return issued;
     }
 
-    /** Copies the CA and its revocations. */
+    /** Copies the CA and its revocations, unless it cannot issue certificates. */
     public void copyTo(CaDirectory other) throws IOException {
         Signer signer = read().signer();
+        CaChecks.requireCa(signer.certificate());
         SecretFiles.write(
                 other.path,
                 List.of(

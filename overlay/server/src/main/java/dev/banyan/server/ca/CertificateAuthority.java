@@ -1,5 +1,9 @@
 package dev.banyan.server.ca;
 
+import java.io.IOException;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import dev.banyan.overlay.security.CertificateChain;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.Revocation;
@@ -127,8 +131,19 @@ public record CertificateAuthority(Signer signer) {
      * Issues a certificate for server and client authentication. It expires no later than the CA's.
      *
      * @return the certificate, then the intermediate CAs
+     * @throws IOException if the certificate would be invalid under this CA; the message is meant for the user
      */
-    public List<X509Certificate> issue(Subject subject, Instant from, Instant until) {
+    public List<X509Certificate> issue(Subject subject, Instant from, Instant until) throws IOException {
+        String node = subject.node();
+        if (!DNS_NAME.matcher(node).matches() && node.length() > COMMON_NAME_MAX) {
+            throw new IOException("a node name with more than " + COMMON_NAME_MAX
+                    + " characters must be a valid DNS name, was '" + node + "'");
+        }
+        return renew(subject, from, until);
+    }
+
+    /** Like {@link #issue}, for a node that has a certificate. It keeps its name even if an earlier release should have rejected it. */
+    public List<X509Certificate> renew(Subject subject, Instant from, Instant until) throws IOException {
         String node = subject.node();
         X500NameBuilder name = name(node, "");
         if (subject.edge()) {
@@ -147,12 +162,7 @@ public record CertificateAuthority(Signer signer) {
                             .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(new KeyPurposeId[] {
                                 KeyPurposeId.id_kp_serverAuth, KeyPurposeId.id_kp_clientAuth
                             }))
-                            .addExtension(
-                                    Extension.authorityKeyIdentifier,
-                                    false,
-                                    new JcaX509ExtensionUtils()
-                                            .createAuthorityKeyIdentifier(
-                                                    certificate().getPublicKey()));
+                            .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier());
                     if (DNS_NAME.matcher(node).matches() || node.length() > COMMON_NAME_MAX) {
                         extensions.addExtension(
                                 Extension.subjectAlternativeName,
@@ -161,11 +171,21 @@ public record CertificateAuthority(Signer signer) {
                     }
                 },
                 signer.key());
+        CaChecks.requireIssued(certificate(), issued);
         return Stream.concat(
                         Stream.of(issued),
                         signer.chain().stream()
-                                .filter(ca -> !ca.getSubjectX500Principal().equals(ca.getIssuerX500Principal())))
+                                .filter(ca -> !CertificateChain.hasIssued(ca, ca)))
                 .toList();
+    }
+
+    /** RFC 5280, 4.2.1.2: the CA's subject key identifier, however it was derived. */
+    private AuthorityKeyIdentifier keyIdentifier() throws GeneralSecurityException {
+        SubjectKeyIdentifier own =
+                SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(certificate()).getExtensions());
+        return own == null
+                ? new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate().getPublicKey())
+                : new AuthorityKeyIdentifier(own.getKeyIdentifier());
     }
 
     private static BigInteger serial() {

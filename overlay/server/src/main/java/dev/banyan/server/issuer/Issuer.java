@@ -319,7 +319,7 @@ public final class Issuer {
         Instant backdated = CertificateAuthority.validFrom(
                 now, settings.certificateLifetime(), host.trust().revocationsOf(name));
         List<X509Certificate> chain = authority(now)
-                .issue(
+                .renew(
                         new CertificateAuthority.Subject(
                                 name, received.nextKey().orElse(request.key()), Certificates.isEdge(current)),
                         Collections.max(List.of(afterCurrent, backdated)),

@@ -122,7 +122,7 @@ class CaDirectoryTest {
         assertThatThrownBy(() -> issue("a")).hasMessageContaining("ca.key").hasMessageContaining("no such file");
     }
 
-    private X509Certificate issue(CertificateAuthority authority, String node) {
+    private X509Certificate issue(CertificateAuthority authority, String node) throws IOException {
         return authority
                 .issue(
                         new CertificateAuthority.Subject(
