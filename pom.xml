@@ -36,6 +36,8 @@
     <!-- The version that applications may supply, as Spring Boot 3.5 does. Links are tested with it too. -->
     <older-netty.version>4.1.135.Final</older-netty.version>
     <jackson.version>2.21.6</jackson.version>
+    <!-- The bundled copy runs on the application's Jackson, so it is of the oldest supported line. -->
+    <jackson-cbor.version>2.18.13</jackson-cbor.version>
     <micrometer.version>1.18.0</micrometer.version>
     <errorprone.version>2.42.0</errorprone.version>
     <nullaway.version>0.13.8</nullaway.version>
@@ -153,6 +155,11 @@
         <artifactId>banyan-server</artifactId>
         <version>${project.version}</version>
         <type>test-jar</type>
+      </dependency>
+      <dependency>
+        <groupId>com.fasterxml.jackson.dataformat</groupId>
+        <artifactId>jackson-dataformat-cbor</artifactId>
+        <version>${jackson-cbor.version}</version>
       </dependency>
       <!-- Pekko's own dependencies disagree about these two; the newer one, which Pekko itself asks for, serves all. -->
       <dependency>

@@ -90,6 +90,10 @@
           <execution>
             <id>default-test</id>
             <configuration>
+              <systemPropertyVariables>
+                <spring-boot-3.version>${spring-boot-3.version}</spring-boot-3.version>
+                <spring-boot-4.version>${spring-boot-4.version}</spring-boot-4.version>
+              </systemPropertyVariables>
               <classpathDependencyExcludes>
                 <exclude>org.springframework.boot:spring-boot-health</exclude>
               </classpathDependencyExcludes>
@@ -116,6 +120,10 @@
                 </goals>
                 <configuration>
                   <reportNameSuffix>spring-boot-4</reportNameSuffix>
+                  <!-- It chooses its versions itself. -->
+                  <excludes>
+                    <exclude>**/UnchangedApplicationTest*</exclude>
+                  </excludes>
                   <systemPropertyVariables>
                     <expected.spring-boot>${spring-boot-4.version}</expected.spring-boot>
                   </systemPropertyVariables>

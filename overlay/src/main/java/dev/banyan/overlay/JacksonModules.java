@@ -9,7 +9,6 @@ import com.fasterxml.jackson.module.paramnames.ParameterNamesModule;
 import com.fasterxml.jackson.module.scala.DefaultScalaModule;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 
 /** Selects the Jackson modules for application values. The bundled ones are not services, so that the application's mappers ignore them. */
 final class JacksonModules {
@@ -19,27 +18,28 @@ final class JacksonModules {
     static List<Module> find(ClassLoader loader) {
         List<Module> modules = new ArrayList<>(List.of(new Jdk8Module(), new ParameterNamesModule()));
         try {
-            Scala.module().ifPresent(modules::add);
+            Class.forName("com.thoughtworks.paranamer.Paranamer");
+            modules.add(ScalaModule.create());
         } catch (NoClassDefFoundError | ClassNotFoundException expected) {
             // The application has excluded the support for Scala types.
         }
         List<Module> own = ObjectMapper.findModules(loader);
-        List<String> names = own.stream().map(module -> module.getClass().getSimpleName()).toList();
-        modules.removeIf(module -> names.contains(module.getClass().getSimpleName()));
+        List<String> names = own.stream().map(Module::getModuleName).toList();
+        modules.removeIf(module -> names.contains(module.getModuleName()));
         modules.addAll(own);
         return modules;
     }
 
-    /** A separate class, so that the enclosing one links without the module. */
-    private static final class Scala {
-        /** The module rejects any other minor version of Jackson. */
-        static Optional<Module> module() throws ClassNotFoundException {
-            Class.forName("com.thoughtworks.paranamer.Paranamer");
-            Module module = new DefaultScalaModule();
-            Version jackson = PackageVersion.VERSION;
-            return module.version().getMinorVersion() == jackson.getMinorVersion()
-                    ? Optional.of(module)
-                    : Optional.empty();
+    private static final class ScalaModule extends DefaultScalaModule {
+        /** Unlike a call of the constructor, this lets the enclosing class link without the module. */
+        static Module create() {
+            return new ScalaModule();
+        }
+
+        /** The module rejects any Jackson version but its own, although it uses nothing that is newer than 2.18. */
+        @Override
+        public Version version() {
+            return PackageVersion.VERSION;
         }
     }
 }
