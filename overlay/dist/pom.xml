@@ -69,7 +69,7 @@
           <execution>
             <id>default-test</id>
             <configuration>
-              <excludedGroups>packages | ${banyan.excluded.tests}</excludedGroups>
+              <excludedGroups>packages | systemd | kubernetes | ${banyan.excluded.tests}</excludedGroups>
             </configuration>
           </execution>
           <!-- Once the packages are made. -->
@@ -80,7 +80,7 @@
             </goals>
             <phase>${banyan.package-tests.phase}</phase>
             <configuration>
-              <groups>packages</groups>
+              <groups>packages | systemd | kubernetes</groups>
             </configuration>
           </execution>
         </executions>
