@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.cfg.MapperBuilder;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
+import com.fasterxml.jackson.dataformat.cbor.CBORFactory;
 import dev.banyan.tree.config.ApplicationLoader;
 import java.io.IOException;
 import java.lang.reflect.Type;
@@ -20,7 +20,8 @@ final class JacksonCodec<T> implements TopicCodec<T> {
     /** Created at the first value: a node registers several codecs that it may never use, and a mapper takes half a second to initialize. */
     private static final class Mappers {
         static final ObjectMapper JSON = built(JsonMapper.builder());
-        static final ObjectMapper CBOR = built(CBORMapper.builder());
+        /** A CBORMapper would report the bundled module's version as Jackson's, and the Scala module would reject it. */
+        static final ObjectMapper CBOR = built(JsonMapper.builder(new CBORFactory()));
 
         private static ObjectMapper built(MapperBuilder<?, ?> builder) {
             return builder.addModules(JacksonModules.find(ApplicationLoader.find()))
