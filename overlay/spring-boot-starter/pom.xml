@@ -91,8 +91,8 @@
             <id>default-test</id>
             <configuration>
               <systemPropertyVariables>
-                <spring-boot-3.version>${spring-boot-3.version}</spring-boot-3.version>
-                <spring-boot-4.version>${spring-boot-4.version}</spring-boot-4.version>
+                <tested.boot-3>${spring-boot-3.version}</tested.boot-3>
+                <tested.boot-4>${spring-boot-4.version}</tested.boot-4>
               </systemPropertyVariables>
               <classpathDependencyExcludes>
                 <exclude>org.springframework.boot:spring-boot-health</exclude>

@@ -40,8 +40,8 @@ class UnchangedApplicationTest {
     }
 
     static List<Application> applications() {
-        String three = System.getProperty("spring-boot-3.version");
-        String four = System.getProperty("spring-boot-4.version");
+        String three = System.getProperty("tested.boot-3");
+        String four = System.getProperty("tested.boot-4");
         return List.of(
                 new Application(three, "json"),
                 new Application(three, "web-actuator"),
