@@ -13,7 +13,6 @@ import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.core.FetchRequest;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
-import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.group.GroupContext;
 import java.io.IOException;
@@ -22,11 +21,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -35,8 +32,6 @@ import org.jspecify.annotations.Nullable;
 public final class FetchRequests {
     /** Content can enter and leave the cache between the lookup and the event loop's turn. */
     private static final int LOOKUPS_MAX = 4;
-
-    private static final int REJECTED_SEGMENTS_MAX = 64;
 
     /** Blocking work. */
     @FunctionalInterface
@@ -55,9 +50,6 @@ public final class FetchRequests {
     private final FetchResources resources;
     private final CacheLookups lookups;
     private final OutputFiles outputs;
-
-    /** The first segments of files that did not match their digests, oldest first. Other members may still offer the wrong segment. */
-    private final Queue<String> rejectedSegments = new ConcurrentLinkedQueue<>();
 
     FetchRequests(
             Fetches fetches, GroupContext group, FetchResources resources, CacheLookups lookups, OutputFiles outputs) {
@@ -122,18 +114,24 @@ public final class FetchRequests {
             }
 
             @Override
-            public Optional<Segments> segments() throws OriginException {
+            public Optional<Segments> segments() throws IOException {
                 int bytes = resources.settings().segmentBytes();
                 if (content.bytes() <= bytes || !store().space().accepts((Segments.WINDOW + 1L) * bytes)) {
                     return Optional.empty();
                 }
-                return Optional.of(new Segments(
-                                resources.origin().checkSegments(content),
-                                options,
-                                bytes,
-                                FetchRequests.this,
-                                () -> output.flatMap(outputs::open)))
-                        .filter(segments -> !rejectedSegments.contains(segments.firstKey()));
+                Segments segments = new Segments(
+                        resources.origin().checkSegments(content),
+                        options,
+                        bytes,
+                        FetchRequests.this,
+                        () -> output.flatMap(outputs::open));
+                FetchRequest first = new FetchRequest(
+                        segments.firstKey(), bytes, content.request().toString(), FetchRequest.Mode.DOWNLOAD);
+                Optional<String> rejected = onLoop(answer -> answer.complete(fetches.bypassReason(first)));
+                if (rejected.isPresent()) {
+                    throw new NotSharedException(rejected.get());
+                }
+                return Optional.of(segments);
             }
         };
     }
@@ -301,10 +299,7 @@ public final class FetchRequests {
 
     /** Makes later requests for the file use the origin. */
     void reject(Segments segments) {
-        rejectedSegments.add(segments.firstKey());
-        if (rejectedSegments.size() > REJECTED_SEGMENTS_MAX) {
-            rejectedSegments.poll();
-        }
+        fetches.receivedWrongSegments(segments.firstKey());
     }
 
     /** Removes a complete entry, and withdraws it from the group. Blocks. */
@@ -328,7 +323,7 @@ public final class FetchRequests {
         return noRoom;
     }
 
-    private Optional<SharedCopy> onLoop(Consumer<CompletableFuture<Optional<SharedCopy>>> how)
+    private <T> T onLoop(Consumer<CompletableFuture<T>> how)
             throws SharedCopy.Failure {
         try {
             return group.ask(how).join();

@@ -53,9 +53,9 @@ public final class FetchResult implements FetchedContent {
         /**
          * Returns empty if segments would not help. Blocking.
          *
-         * @throws OriginException if the origin or the request rules them out
+         * @throws IOException with the reason if they are ruled out
          */
-        Optional<Segments> segments() throws OriginException;
+        Optional<Segments> segments() throws IOException;
     }
 
     @FunctionalInterface
@@ -201,7 +201,7 @@ public final class FetchResult implements FetchedContent {
         if (failure.getCause() instanceof NotSharedException && sharing instanceof SegmentedSharing divisible) {
             try {
                 segments = divisible.segments().orElse(null);
-            } catch (OriginException e) {
+            } catch (IOException e) {
                 reason += ", and it cannot be shared in segments: " + e.getMessage();
             }
         }
@@ -224,11 +224,16 @@ public final class FetchResult implements FetchedContent {
 
     /** Makes new sources read from the origin. */
     void bypass(String reason) {
+        reportBypass(reason);
+        segments = null;
+        copy = null;
+    }
+
+    /** Records that a reader receives its bytes directly from the origin. */
+    void reportBypass(String reason) {
         LOG.info("{} is downloaded for one client, bypassing the cache: {}", name, reason);
         bypassReason = Optional.of(reason);
-        segments = null;
         from = null;
-        copy = null;
     }
 
     /** A new reader's access to the current source. */

@@ -162,6 +162,18 @@ public final class Fetches implements FetchHandler {
         later(() -> core.evicted(key));
     }
 
+    /** See {@link FetchCore#receivedWrongSegments}. Any thread. */
+    void receivedWrongSegments(String firstKey) {
+        later(() -> core.receivedWrongSegments(wiring.nowNanos(), firstKey));
+    }
+
+    /** Returns why the request must bypass the group, if it must. */
+    Optional<String> bypassReason(FetchRequest request) {
+        return core.rejection(wiring.nowNanos(), request)
+                .filter(rejection -> rejection.fallback() == Fallback.BYPASS)
+                .map(FetchCore.Rejection::reason);
+    }
+
     /** An output file no longer has a segment. Any thread. */
     private void leftOutput(String key) {
         later(() -> core.isCached(key) ? List.of() : core.evicted(key));

@@ -109,15 +109,10 @@ public final class OriginDownload {
     /** @param expectsPauses whether silence is normal, as it is before each range */
     private void drain(InputStream body, Sink sink, boolean expectsPauses) throws IOException {
         try (body) {
-            long start = position;
             byte[] part = new byte[(int) Math.min(PART_BYTES, content.bytes())];
             while (position < content.bytes()) {
                 int length = body.read(part, 0, (int) Math.min(part.length, content.bytes() - position));
                 requireRunning();
-                if (length < 0 && position > start) {
-                    // An origin may send less than the requested range.
-                    return;
-                }
                 if (length < 0) {
                     throw OriginException.disconnected(
                             content.request().url(),

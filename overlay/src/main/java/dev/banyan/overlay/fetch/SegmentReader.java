@@ -5,19 +5,23 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.fetch.cache.OutputFiles;
 import dev.banyan.overlay.fetch.core.Fallback;
+import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.overlay.fetch.origin.core.Credentials;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /** Reads {@link Segments} in order. One thread reads; any thread may close it, which ends a wait. */
 final class SegmentReader extends InputStream {
@@ -25,6 +29,9 @@ final class SegmentReader extends InputStream {
 
     /** How long a member that may be behind the others waits for one of them to offer a segment, before it uses the origin. */
     private static final Duration PEER_WAIT = Duration.ofMillis(750);
+
+    /** Covers the wait for a segment, and the difference between the clocks of node and origin. */
+    private static final Duration EXPIRY_MARGIN = Duration.ofMinutes(1);
 
     /** A requested segment. Its cursor keeps it in the cache. */
     private record Requested(String key, SharedCopy copy, SharedCopy.Cursor cursor) {}
@@ -42,6 +49,11 @@ final class SegmentReader extends InputStream {
     /** Verified bytes that have not been returned; they end at {@link #position}. */
     private ByteBuf chunk = Unpooled.EMPTY_BUFFER;
 
+    private final Instant lastRequestTime;
+
+    /** The response that replaces the remaining segments. */
+    private volatile @Nullable InputStream rest;
+
     private long position;
     private int rejoins;
 
@@ -50,6 +62,9 @@ final class SegmentReader extends InputStream {
         this.result = result;
         this.position = position;
         this.output = segments.output().get();
+        this.lastRequestTime = Credentials.expiry(segments.whole().request())
+                .map(expiry -> expiry.minus(EXPIRY_MARGIN))
+                .orElse(Instant.MAX);
     }
 
     @Override
@@ -64,6 +79,9 @@ final class SegmentReader extends InputStream {
             if (position == segments.whole().bytes()) {
                 return -1;
             }
+            if (rest != null || Instant.now().isAfter(lastRequestTime)) {
+                return rest().read(into, offset, length);
+            }
             long start = position - position % segments.segmentBytes();
             try {
                 readChunk(start);
@@ -75,6 +93,22 @@ final class SegmentReader extends InputStream {
         int count = Math.min(length, chunk.readableBytes());
         chunk.readBytes(into, offset, count);
         return count;
+    }
+
+    /** Origins check credentials when a request starts, so one response outlives them. */
+    private InputStream rest() throws IOException {
+        InputStream body = rest;
+        if (body == null) {
+            window.keySet().forEach(this::release);
+            result.reportBypass("it does not fit into the cache, and its credentials are about to expire");
+            body = result.wiring().origin().get().open(segments.whole(), position);
+            rest = body;
+        }
+        if (closed.get()) {
+            body.close();
+            throw new ClosedChannelException();
+        }
+        return body;
     }
 
     private void recover(SharedCopy.Failure failure) throws IOException {
@@ -166,6 +200,7 @@ final class SegmentReader extends InputStream {
         if (!closed.getAndSet(true)) {
             window.keySet().forEach(this::release);
             output.ifPresent(OutputFiles.Output::release);
+            Optional.ofNullable(rest).ifPresent(Origin::close);
         }
     }
 }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.NotSharedException;
 import dev.banyan.overlay.fetch.cache.ContentCache;
@@ -18,6 +19,8 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -169,11 +173,70 @@ class LargeDownloadTest {
     }
 
     @Test
-    void aTokenThatMayExpireIsUsedForOneResponse() throws IOException {
+    void aTokenThatIsAboutToExpireIsUsedForOneResponse() throws IOException {
         server.file("/token", large, TAG);
-        FetchedContent content =
-                assertGets("a", "/token", PLAIN.withHeaders(Map.of("Authorization", "Bearer x")), large);
-        assertThat(content.bypassReason().orElseThrow()).contains("parallel-with-credentials");
+
+        FetchedContent content = assertGets(
+                "a", "/token?Expires=" + Instant.now().plusSeconds(30).getEpochSecond(), PLAIN, large);
+
+        assertThat(content.bypassReason().orElseThrow()).contains("about to expire");
+        assertThat(server.requests()).containsOnlyOnce("GET /token");
+    }
+
+    @Test
+    void aGatedFileIsDownloadedOnceForAuthorizedClients() throws IOException {
+        server.answer("/gated", exchange -> {
+            if (exchange.getRequestHeaders().containsKey("Authorization")) {
+                server.send(exchange, large, TAG);
+            } else {
+                exchange.sendResponseHeaders(401, -1);
+            }
+        });
+
+        try (InputStream one = fetch("a", "/gated", withToken("one")).join().stream(0);
+                InputStream two = fetch("b", "/gated", withToken("two")).join().stream(0)) {
+            for (int at = 0; at < large.length; at += SEGMENT) {
+                byte[] expected = Arrays.copyOfRange(large, at, Math.min(large.length, at + SEGMENT));
+                assertThat(Arrays.mismatch(one.readNBytes(SEGMENT), expected)).isEqualTo(-1);
+                assertThat(Arrays.mismatch(two.readNBytes(SEGMENT), expected)).isEqualTo(-1);
+            }
+        }
+
+        assertThat(server.requests()).filteredOn("GET /gated"::equals).hasSize(large.length / SEGMENT + 1);
+        assertThatThrownBy(fetch("b", "/gated", PLAIN)::join).hasMessageContaining("status 401");
+    }
+
+    private static FetchOptions withToken(String token) {
+        return PLAIN.withHeaders(Map.of("Authorization", "Bearer " + token));
+    }
+
+    @Test
+    void aPreloadThroughARedirectorServesAllMembersWithOneCopy() throws IOException {
+        List<WebServer> replicas = new ArrayList<>();
+        try {
+            for (int i = 0; i < 5; i++) {
+                replicas.add(new WebServer().otherwise(exchange -> {
+                    exchange.getResponseHeaders().set("Last-Modified", "Mon, 01 Jan 2024 10:00:00 GMT");
+                    server.send(exchange, small, TAG);
+                }));
+            }
+            AtomicInteger turn = new AtomicInteger();
+            server.answer("/any", exchange -> {
+                WebServer next = replicas.get(turn.getAndIncrement() % replicas.size());
+                exchange.getResponseHeaders().set("Location", next.uri("/any").toString());
+                exchange.sendResponseHeaders(302, -1);
+            });
+
+            assertThat(party.at("a")
+                            .preload(server.uri("/any"), PLAIN, SendOptions.defaults())
+                            .thenCompose(begun -> begun.completion()))
+                    .succeedsWithin(SOON);
+
+            assertThat(assertGets("b", "/any", PLAIN, small).from()).isEqualTo(FetchedContent.From.STORE);
+            assertThat(replicas).flatMap(WebServer::requests).containsOnlyOnce("GET /any");
+        } finally {
+            replicas.forEach(WebServer::close);
+        }
     }
 
     @Test
@@ -231,8 +294,8 @@ class LargeDownloadTest {
 
         server.file("/repaired", large, TAG);
 
-        assertThat(assertGets("a", "/repaired", withDigestOf(large), large).bypassReason())
-                .isPresent();
+        assertThat(assertGets("a", "/repaired", withDigestOf(large), large).bypassReason().orElseThrow())
+                .contains("failed the digest check");
     }
 
     /** @param beforeEnd runs in downloads, but not in probes */

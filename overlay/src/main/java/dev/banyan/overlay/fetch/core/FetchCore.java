@@ -26,6 +26,9 @@ public final class FetchCore {
     /** How long content that this node must not download waits for a member to offer it. */
     private static final Duration GROUP_ONLY_TIMEOUT = Duration.ofSeconds(2);
 
+    /** How long a file is not read in segments after they failed its digest check. Its client may take a while to retry. */
+    private static final Duration WRONG_SEGMENTS_REMEMBERED = Duration.ofHours(1);
+
     /** What this node does in a transfer of downloaded content. */
     public enum Role {
         /** It downloads the content from the origin. */
@@ -313,6 +316,16 @@ public final class FetchCore {
     public List<FetchEffect> receivedWrongContent(long nowNanos, String key, String reason) {
         rejections.add(key, Optional.empty(), new Rejection(reason, Fallback.BYPASS), nowNanos);
         fail(key, reason, Fallback.BYPASS);
+        return effects.take();
+    }
+
+    /** A file did not match its digest. Other members may still offer the wrong segment, so requests for the first are rejected for a while. */
+    public List<FetchEffect> receivedWrongSegments(long nowNanos, String firstKey) {
+        rejections.addUntil(
+                firstKey,
+                Optional.empty(),
+                new Rejection("its segments recently failed the digest check", Fallback.BYPASS),
+                nowNanos + WRONG_SEGMENTS_REMEMBERED.toNanos());
         return effects.take();
     }
 

@@ -15,7 +15,11 @@ final class Rejections {
     private final LinkedHashMap<String, Entry> byKey = new LinkedHashMap<>();
 
     void add(String key, Optional<String> origin, FetchCore.Rejection rejection, long nowNanos) {
-        byKey.put(key, new Entry(rejection, origin, nowNanos + REMEMBERED.toNanos()));
+        addUntil(key, origin, rejection, nowNanos + REMEMBERED.toNanos());
+    }
+
+    void addUntil(String key, Optional<String> origin, FetchCore.Rejection rejection, long untilNanos) {
+        byKey.put(key, new Entry(rejection, origin, untilNanos));
         if (byKey.size() > COUNT_MAX) {
             byKey.remove(byKey.keySet().iterator().next());
         }

@@ -25,9 +25,6 @@ import org.apache.hc.core5.http.NoHttpResponseException;
 
 /** The HTTP client for origin servers. {@link SharingRules} decides what their responses prove. Blocking; any thread. */
 public final class Origin implements AutoCloseable {
-    /** Servers behind one name can have different validators for one file; another attempt may reach the expected one. */
-    private static final int MATCH_ATTEMPTS = 3;
-
     /** Some servers never answer HEAD. A slow one gets its full time with the GET that follows. */
     private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(5);
 
@@ -168,7 +165,7 @@ public final class Origin implements AutoCloseable {
             throw OriginException.refused(request.url(), response);
         }
         return found.filter(known -> known.restriction().isEmpty()).isPresent()
-                ? new Opened(new OriginContent(request, found.get()), Optional.empty())
+                ? new Opened(content(request, found.get(), answer), Optional.empty())
                 : keepIfUnshared(get(request));
     }
 
@@ -218,7 +215,30 @@ public final class Origin implements AutoCloseable {
     private Opened opened(OriginRequest request, OriginAnswer answer) {
         Representation representation = rules.describe(request, answer.head());
         InputStream body = representation.identity().isPresent() ? answer.resumableBody() : answer.body();
-        return new Opened(new OriginContent(request, representation), Optional.of(body));
+        return new Opened(content(request, representation, answer), Optional.of(body));
+    }
+
+    private static OriginContent content(OriginRequest request, Representation found, OriginAnswer answer) {
+        return new OriginContent(request, found, Optional.empty(), answer.targetOf(request));
+    }
+
+    /**
+     * Returns the content that a successful response to the request offers. If it is a part without a total, further requests find the length.
+     *
+     * @param answer may be closed
+     */
+    public OriginContent offered(OriginRequest request, OriginAnswer answer) throws OriginException {
+        Representation found = describe(request, answer);
+        if (!answer.head().isWhole()
+                && found.length().isEmpty()
+                && found.identity().isPresent()) {
+            Opened checked = check(request);
+            checked.body().ifPresent(Origin::close);
+            if (checked.content().representation().isSameAs(found)) {
+                return checked.content();
+            }
+        }
+        return content(request, found, answer);
     }
 
     /**
@@ -227,39 +247,10 @@ public final class Origin implements AutoCloseable {
      * @throws OriginException if the origin does not serve it; {@link OriginException#isChanged} if it cannot prove that it serves the same bytes
      */
     public InputStream open(OriginContent content, long offset) throws OriginException {
-        if (content.segment().isPresent()) {
-            return rangeRequests(content, timeout).open(offset, (int) (content.bytes() - offset));
-        }
-        OriginRequest request = content.request();
-        Representation expected = content.representation();
-        // Without a length, a part that ends early could not be told from the rest.
-        boolean isProvable = expected.identity().isPresent()
-                && (offset == 0 || expected.length().isPresent());
-        for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
-            OriginAnswer answer = send(request, "GET", SharingRules.resumeHeaders(expected, offset));
-            ResponseHead response = answer.head();
-            boolean hasContent = response.isWhole() || response.status() == ResponseHead.PARTIAL_CONTENT;
-            long first = response.firstByte().orElse(Long.MAX_VALUE);
-            // Only its length shows that a 200 ignores the range, and does not serve it.
-            boolean hasOffset = offset == 0
-                    || !response.isWhole()
-                    || response.contentLength().isPresent();
-            // Some servers label the whole file as the requested range.
-            boolean fits =
-                    response.contentLength().orElse(0) <= expected.length().orElse(Long.MAX_VALUE) - first;
-            if (hasContent
-                    && hasOffset
-                    && fits
-                    && first <= offset
-                    && expected.isSameAs(rules.describe(request, response))) {
-                return skip(request, answer, offset - first);
-            }
-            answer.close();
-            if (!hasContent && response.status() != ResponseHead.RANGE_NOT_SATISFIABLE) {
-                throw OriginException.refused(request.url(), response);
-            }
-        }
-        throw OriginException.changed(request.url());
+        RangeRequests requests = rangeRequests(content, timeout);
+        return content.segment().isPresent()
+                ? requests.open(offset, (int) (content.bytes() - offset))
+                : requests.openRest(offset);
     }
 
     /**
@@ -301,38 +292,29 @@ public final class Origin implements AutoCloseable {
      * @throws OriginException with the reason if it cannot
      */
     public OriginContent checkSegments(OriginContent content) throws OriginException {
-        OriginRequest request =
-                new OriginRequest(content.request().url(), content.request().headers(), Optional.empty());
-        if (!ranges.allowsSeries(request)) {
+        if (ranges.connections() == 1) {
             throw new OriginException(
-                    OriginException.Kind.PERMANENT,
-                    ranges.connections() == 1
-                            ? "banyan.origin.connections = 1 disables range requests"
-                            : "its credentials may expire between range requests (banyan.origin.parallel-with-credentials)");
+                    OriginException.Kind.PERMANENT, "banyan.origin.connections = 1 disables range requests");
         }
-        try (OriginAnswer answer = send(request, "GET", SharingRules.probeHeaders(Optional.empty()))) {
-            Representation found = describe(request, answer);
-            boolean isSame = content.request().digest().isPresent()
-                    ? found.length().equals(content.representation().length())
-                    : found.isSameAs(content.representation());
-            Optional<String> obstacle = answer.status() == ResponseHead.PARTIAL_CONTENT && isSame
-                    ? found.restriction()
-                    : Optional.of("the origin does not serve ranges of it");
-            if (obstacle.isPresent()) {
-                throw new OriginException(OriginException.Kind.PERMANENT, obstacle.get());
-            }
-            return new OriginContent(request, found);
+        OriginContent whole = content;
+        if (content.request().digest().isPresent()) {
+            Opened checked = check(
+                    new OriginRequest(content.request().url(), content.request().headers(), Optional.empty()));
+            checked.body().ifPresent(Origin::close);
+            whole = checked.content();
         }
-    }
-
-    private static InputStream skip(OriginRequest request, OriginAnswer answer, long bytes) throws OriginException {
+        Optional<String> obstacle = whole.representation().restriction();
+        if (obstacle.isPresent() || whole.bytes() != content.bytes()) {
+            throw new OriginException(
+                    OriginException.Kind.PERMANENT, obstacle.orElse("the origin reports different lengths for it"));
+        }
         try {
-            InputStream body = answer.resumableBody();
-            body.skipNBytes(bytes);
-            return body;
-        } catch (IOException e) {
-            answer.close();
-            throw e instanceof OriginException known ? known : OriginException.disconnected(request.url(), e);
+            close(rangeRequests(whole, timeout).open(0, 1));
+            return whole;
+        } catch (OriginException e) {
+            throw e.isOutage()
+                    ? e
+                    : new OriginException(OriginException.Kind.PERMANENT, "the origin does not serve ranges of it", e);
         }
     }
 

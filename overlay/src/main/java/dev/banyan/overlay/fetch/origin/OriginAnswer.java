@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch.origin;
 
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import java.io.InputStream;
 import java.net.URI;
@@ -58,6 +59,14 @@ public final class OriginAnswer implements AutoCloseable {
 
     Routes.Route route() {
         return route;
+    }
+
+    /** The server that sent this response, if the request was redirected. */
+    Optional<OriginContent.Target> targetOf(OriginRequest request) {
+        return head.url().equals(request.url())
+                ? Optional.empty()
+                : Optional.of(
+                        new OriginContent.Target(new OriginRequest(head.url(), head.sent(), request.digest()), route));
     }
 
     /** The HTTP status. */

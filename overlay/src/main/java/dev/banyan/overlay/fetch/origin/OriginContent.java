@@ -12,8 +12,9 @@ import java.util.Optional;
  * @param request holds the client's credentials
  * @param representation what the response proved about the content
  * @param segment the part that is downloaded and cached on its own; empty for the whole content
+ * @param target the server that offered it, if the request was redirected
  */
-public record OriginContent(OriginRequest request, Representation representation, Optional<Segment> segment) {
+public record OriginContent(OriginRequest request, Representation representation, Optional<Segment> segment, Optional<Target> target) {
     /** The result of {@link #bytes} if the origin does not state the length. */
     public static final long UNKNOWN = -1;
 
@@ -25,14 +26,21 @@ public record OriginContent(OriginRequest request, Representation representation
      */
     public record Segment(long offset, int bytes, Optional<String> digest, Duration delay) {}
 
+    /**
+     * A URL whose route has been checked.
+     *
+     * @param request has only the headers that this server has already received
+     */
+    public record Target(OriginRequest request, Routes.Route route) {}
+
     /** The whole content. */
     public OriginContent(OriginRequest request, Representation representation) {
-        this(request, representation, Optional.empty());
+        this(request, representation, Optional.empty(), Optional.empty());
     }
 
     /** Returns a segment of the whole content. */
     public OriginContent part(Segment part) {
-        return new OriginContent(request, representation, Optional.of(part));
+        return new OriginContent(request, representation, Optional.of(part), target);
     }
 
     /** The name of the content or segment in caches; empty if it must not be shared. */

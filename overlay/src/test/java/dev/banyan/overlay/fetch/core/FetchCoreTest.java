@@ -17,6 +17,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -149,5 +150,16 @@ class FetchCoreTest {
         core.stateChanged(own, new MemberState.Verified());
         assertThat(core.evicted(KEY)).contains(new FetchEffect.Forget(KEY));
         assertThat(core.isCached(KEY)).isFalse();
+    }
+
+    @Test
+    void wrongSegmentsAreBypassedForAnHour() {
+        FetchRequest first = new FetchRequest("file segment 0+7", 7, "origin", FetchRequest.Mode.DOWNLOAD);
+
+        core.receivedWrongSegments(0, first.key());
+
+        assertThat(core.rejection(Duration.ofMinutes(59).toNanos(), first).map(FetchCore.Rejection::fallback))
+                .contains(Fallback.BYPASS);
+        assertThat(core.rejection(Duration.ofHours(1).toNanos(), first)).isEmpty();
     }
 }

@@ -189,6 +189,27 @@ class ParallelDownloadTest {
     }
 
     @Test
+    void continuesOnOneConnectionIfTheOriginAllowsOnlyTwo() throws IOException {
+        CountDownLatch rejected = new CountDownLatch(1);
+        AtomicInteger concurrent = new AtomicInteger();
+        serve(exchange -> {
+            if (range(exchange).equals(rangeAt(0)) || range(exchange).endsWith("-")) {
+                send(exchange);
+            } else if (concurrent.incrementAndGet() > 2) {
+                rejected.countDown();
+                exchange.sendResponseHeaders(429, -1);
+            } else {
+                WebServer.await(rejected);
+                send(exchange);
+            }
+        });
+
+        assertDownloads();
+
+        assertThat(ranges).filteredOn(range -> range.endsWith("-")).hasSize(1);
+    }
+
+    @Test
     void obeysRetryAfter() throws IOException {
         serveOneRangeWith(exchange -> {
             exchange.getResponseHeaders().set("Retry-After", "7");

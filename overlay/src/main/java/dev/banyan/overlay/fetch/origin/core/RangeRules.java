@@ -1,8 +1,5 @@
 package dev.banyan.overlay.fetch.origin.core;
 
-import java.util.List;
-import java.util.Locale;
-
 /**
  * Decides which downloads use parallel range requests, and how large the ranges are.
  *
@@ -25,26 +22,13 @@ public record RangeRules(int connections, boolean withCredentials, long threshol
 
     private static final int SEGMENT_RANGE_BYTES_MIN = 256 << 10;
 
-    /** Any other header may carry a token. */
-    private static final List<String> PUBLIC_HEADERS =
-            List.of("accept", "accept-encoding", "accept-language", "cache-control", "pragma", "user-agent");
-
     /** Returns whether to download the last {@code remainingBytes} of the content in parallel. */
     public boolean applyTo(OriginRequest request, Representation content, long remainingBytes) {
-        return remainingBytes >= thresholdBytes && content.identity().isPresent() && allowsSeries(request);
-    }
-
-    /** Returns whether a download may depend on further requests after it has started. */
-    public boolean allowsSeries(OriginRequest request) {
-        return connections > 1 && (withCredentials || !mayExpire(request));
-    }
-
-    /** Origins check credentials when a request starts. One long response outlives a token, but a series of requests does not. */
-    private static boolean mayExpire(OriginRequest request) {
-        return request.url().query().isPresent()
-                || request.url().credentials().isPresent()
-                || !request.headers().keySet().stream()
-                        .allMatch(name -> PUBLIC_HEADERS.contains(name.toLowerCase(Locale.ROOT)));
+        // Origins check credentials when a request starts. One long response outlives a token; a series may not.
+        return remainingBytes >= thresholdBytes
+                && content.identity().isPresent()
+                && connections > 1
+                && (withCredentials || Credentials.areAbsent(request.url(), request.headers()));
     }
 
     /** Returns the size of a range, from 1 to {@link #RANGE_BYTES_MAX}. */

@@ -35,7 +35,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     private static final int REQUEST_TIMEOUT = 408;
     private static final Pattern NUMBER = Pattern.compile("\\d{1,18}");
     private static final Pattern CONTENT_RANGE =
-            Pattern.compile("(?i)bytes[ =]\\s*(?<first>\\d{1,18})-\\d{1,18}/(?:(?<total>\\d{1,18})|\\*)");
+            Pattern.compile("(?i)bytes[ =]\\s*(?<first>\\d{1,18})-(?<last>\\d{1,18})/(?:(?<total>\\d{1,18})|\\*)");
 
     public ResponseHead {
         headers = caseless(headers);
@@ -106,6 +106,11 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     /** The offset of the body in the representation; empty for a partial response with a malformed range. */
     public OptionalLong firstByte() {
         return status == PARTIAL_CONTENT ? contentRange("first") : OptionalLong.of(0);
+    }
+
+    /** The offset of the last byte of a partial response; empty if its range is malformed. */
+    OptionalLong lastByte() {
+        return contentRange("last");
     }
 
     private OptionalLong contentRange(String group) {

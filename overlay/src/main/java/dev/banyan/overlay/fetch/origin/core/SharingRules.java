@@ -105,7 +105,7 @@ public record SharingRules(SignatureParameters signatures) {
         TreeMap<String, String> selectors = new TreeMap<>();
         // A validator holds for one resource only, and a redirect leads to another.
         if (!address(response.url()).equals(address(request.url()))) {
-            selectors.put(":target", validator.isContentHash() ? response.url().path() : address(response.url()));
+            selectors.put(":target", target(request, response, validator));
         }
         List<String> encodings = encodings(response);
         if (!encodings.isEmpty()) {
@@ -127,6 +127,25 @@ public record SharingRules(SignatureParameters signatures) {
             }
         });
         return selectors;
+    }
+
+    /**
+     * The part of a redirect's target that selects the bytes. The public servers of a redirector count as servers behind one name if they also
+     * agree on path and date. With credentials, the host could stand for a tenant.
+     */
+    private String target(OriginRequest request, ResponseHead response, Validator validator) {
+        HttpUrl target = response.url();
+        if (validator.isContentHash()) {
+            return target.path();
+        }
+        boolean isPublicReplica = !request.url().sharesCredentialsWith(target)
+                && Credentials.areAbsent(request.url(), request.headers())
+                && Credentials.areAbsent(target, response.sent())
+                && Validator.hasStrongDate(response);
+        return isPublicReplica
+                ? target.scheme() + " " + target.path() + " "
+                        + response.date("Last-Modified").orElseThrow()
+                : address(target);
     }
 
     /** The URL as cache keys have it: without credentials and signature, and with a hash in place of the remaining query. */

@@ -34,7 +34,7 @@ public record Validator(Optional<String> entityTag, Optional<String> modified) {
     }
 
     /** RFC 9110, 8.8.2.2: a file can change twice within the second of its date, so that second must be over. */
-    private static boolean hasStrongDate(ResponseHead response) {
+    static boolean hasStrongDate(ResponseHead response) {
         Optional<Instant> now = response.date("Date");
         return response.date("Last-Modified")
                 .filter(date -> !date.isBefore(FIRST_REAL_DATE) && !FIXED_DATES.contains(date))

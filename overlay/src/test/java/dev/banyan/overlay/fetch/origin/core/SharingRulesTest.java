@@ -97,6 +97,21 @@ class SharingRulesTest {
     }
 
     @Test
+    void thePublicServersOfARedirectorShareAKeyIfPathDateAndValidatorAgree() {
+        String first = keyBehind("https://one/a", TAG, MODIFIED, LATER);
+
+        assertThat(first)
+                .isEqualTo(keyBehind("https://two/a", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("https://two/b", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("http://two/a", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("https://two/a?sig=s", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("https://two/a", TAG, MODIFIED.replace("10:", "09:"), LATER));
+        Map<String, String> token = Map.of("Authorization", "Bearer x");
+        assertThat(describe(URL, "https://one/a", token, TAG, MODIFIED, LATER))
+                .isNotEqualTo(describe(URL, "https://two/a", token, TAG, MODIFIED, LATER));
+    }
+
+    @Test
     void aContentHashHoldsOnEveryServerOfACdn() {
         String hash = "ETag: \"" + "ab".repeat(16) + "-12\"";
         assertThat(keyBehind("https://eu.cdn/1?unknown=a", hash))
