@@ -54,7 +54,7 @@ public final class SimFetches {
         return downloads.containsKey(key) && !cached.contains(key);
     }
 
-    /** A client requests content. If this node downloads it, a preload sends it to all members. */
+    /** A client requests content. A preload also sends it to all members. */
     void want(String key, boolean preloads) {
         FetchRequest.Mode mode = preloads ? FetchRequest.Mode.PRELOAD : FetchRequest.Mode.DOWNLOAD;
         request(new FetchRequest(key, origin.contentBytes(), "origin", mode));
@@ -97,9 +97,23 @@ public final class SimFetches {
     void completed(TransferHeader header) {
         String key = FetchCore.keyOf(header);
         cached.add(key);
-        waiting.remove(key);
+        FetchRequest request = waiting.remove(key);
         apply(core.completed(key));
         apply(core.stateChanged(header, new MemberState.Verified()));
+        if (request != null
+                && request.mode() == FetchRequest.Mode.PRELOAD
+                && !header.source().equals(shell.id)) {
+            serve(new OriginFetch(key, header.kind().leaseEpoch() + 1, true));
+        }
+    }
+
+    private void serve(OriginFetch fetch) {
+        TransferHeader header = header(fetch);
+        shell.after(0, () -> {
+            announce(header);
+            transfers.transfer(header.id()).ifPresent(transfer -> transfer.grown(header.chunkCount()));
+            transfers.tell((directory, now) -> directory.fetched(now, fetch.key()));
+        });
     }
 
     void ended(TransferHeader header, CoordinatorEffect.End end) {
@@ -182,15 +196,9 @@ public final class SimFetches {
 
         @Override
         public void serveCached(FetchEffect.ServeCached effect) {
-            if (!cached.contains(effect.key())) {
-                return;
+            if (cached.contains(effect.key())) {
+                serve(new OriginFetch(effect.key(), effect.grant()));
             }
-            TransferHeader header = header(new OriginFetch(effect.key(), effect.grant()));
-            shell.after(0, () -> {
-                announce(header);
-                transfers.transfer(header.id()).ifPresent(transfer -> transfer.grown(header.chunkCount()));
-                transfers.tell((directory, now) -> directory.fetched(now, effect.key()));
-            });
         }
 
         @Override

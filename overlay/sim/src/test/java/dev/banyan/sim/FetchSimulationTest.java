@@ -120,6 +120,7 @@ class FetchSimulationTest {
         SimGroup group = keptBy(keeper, seed);
         group.preload((keeper + 1 + random.nextInt(MEMBERS - 1)) % MEMBERS, KEY);
         getIt(group, all(), Duration.ofSeconds(20));
+        assertFetched(group, 1);
     }
 
     @ParameterizedTest

@@ -138,6 +138,11 @@ final class CacheLookup {
         return lookup != null && lookup.target != null && !lookup.reported;
     }
 
+    /** Makes the result that was returned for the key final. */
+    void ignoreLateKeepers(String key) {
+        Optional.ofNullable(lookups.get(key)).ifPresent(lookup -> lookup.target = null);
+    }
+
     /** This node has searched its own cache. */
     void searchedHere(String key) {
         responded(neighbourhood.self, open.get(key));

@@ -330,7 +330,7 @@ final class FetchLeases {
         }
         TransferRecord offer = transfers.fetched(key);
         boolean hasSource = offer != null && !roster.isStruck(offer.header.source());
-        if (hasSource || claim.preloads() || (fetch != null && fetch.haveKeepersFailed(claim.member()))) {
+        if (hasSource || (fetch != null && fetch.haveKeepersFailed(claim.member()))) {
             grant(key, claim.member(), nextGrant(claim), List.of(), nowNanos);
             return;
         }
@@ -363,6 +363,10 @@ final class FetchLeases {
 
         if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
             List<NodeId> keeperLeases = keeper.isEmpty() ? List.of() : withKeeperLease(fetch, claim.member());
+            if (claim.message().preloads()) {
+                // A keeper that took over later would not send the content to the recipients of the preload.
+                cacheLookup.ignoreLateKeepers(key);
+            }
             grant(key, keeper.orElse(claim.member()), nextGrant(claim.message()), keeperLeases, nowNanos);
         } else if (keeper.isPresent()
                 && fetch != null

@@ -256,7 +256,7 @@ public sealed interface TransferMessage {
      * A member wants content from outside the group that nobody brings it: goes up to the root, which lets one member fetch it.
      *
      * @param stalledGrant number of the fetch of which it gets nothing more; 0 if it has heard of none
-     * @param preloads whether it brings the content to members that have not asked: then no other member is to give it instead
+     * @param preloads whether it brings the content to members that have not asked: no keeper then takes over its download
      */
     record ClaimFetch(String key, NodeId member, long stalledGrant, boolean preloads) implements TransferMessage {
         @Override
