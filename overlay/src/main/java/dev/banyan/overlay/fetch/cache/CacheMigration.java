@@ -13,9 +13,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.DigestInputStream;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +28,11 @@ public final class CacheMigration {
     private static final Logger LOG = LoggerFactory.getLogger(CacheMigration.class);
 
     private static final int CHUNK_BYTES = 256 * 1024;
+
+    /** An entity tag with the length of an MD5 or SHA-256 hash, as object stores and model hubs send. */
+    private static final Pattern HASH_TAG = Pattern.compile(" etag \"?(\\p{XDigit}{32}|\\p{XDigit}{64})\"?$");
+
+    private static final int MD5_CHARS = 32;
 
     private CacheMigration() {}
 
@@ -92,10 +101,36 @@ public final class CacheMigration {
      * @throws StoreException if it has another one
      */
     static void requireDigest(Path content, String key) throws IOException {
-        MessageDigest whole = Sha256.create();
-        try (InputStream in = new DigestInputStream(Files.newInputStream(content), whole)) {
+        Digests.requireKey(key, hash(content, Sha256.create()));
+    }
+
+    /**
+     * Verifies an entry without chunk digests whose key is a URL. It may be damaged, or combine two versions, so it is kept only if its entity
+     * tag is its hash.
+     *
+     * @throws StoreException if it must be downloaded again
+     */
+    static void requireProof(Path content, String key) throws IOException {
+        Matcher tag = HASH_TAG.matcher(key);
+        if (key.matches("(?s)https?://.*") && !(tag.find() && hasHash(content, tag.group(1)))) {
+            throw new StoreException(
+                    StoreException.Kind.SOURCE_CHANGED, "it was stored without digests, and cannot be verified");
+        }
+    }
+
+    private static boolean hasHash(Path content, String hex) throws IOException {
+        try {
+            MessageDigest digest = hex.length() == MD5_CHARS ? MessageDigest.getInstance("MD5") : Sha256.create();
+            return HexFormat.of().formatHex(hash(content, digest).digest()).equalsIgnoreCase(hex);
+        } catch (NoSuchAlgorithmException e) {
+            return false;
+        }
+    }
+
+    private static MessageDigest hash(Path content, MessageDigest digest) throws IOException {
+        try (InputStream in = new DigestInputStream(Files.newInputStream(content), digest)) {
             in.transferTo(OutputStream.nullOutputStream());
         }
-        Digests.requireKey(key, whole);
+        return digest;
     }
 }

@@ -174,6 +174,7 @@ public final class ContentCache {
         Optional<CacheLabels.Label> label = CacheLabels.read(path);
         boolean mustHaveDigests = label.filter(CacheLabels.Label::hasDigests).isPresent();
         if (!mustHaveDigests || key.startsWith(Digests.KEY)) {
+            CacheMigration.requireProof(path, key);
             CacheMigration.addDigests(path, key);
             label.ifPresent(known -> label(key, known.name()));
         }

@@ -20,7 +20,8 @@ class CacheMigrationTest {
     /** Of "content". */
     private static final String DIGEST = "sha256:ed7002b439e9ac845f22357d822bac1444730fbdb6016d3ec9432297b9ec9f73";
 
-    private static final String PLAIN = "http://host/a 7 etag \"1\"";
+    /** Its entity tag is the MD5 of "content". */
+    private static final String PLAIN = "http://host/a 7 etag \"9a0364b9e99bb480dd25e1f0284c8555\"";
 
     @TempDir
     Path directory;
@@ -78,7 +79,7 @@ class CacheMigrationTest {
 
     @Test
     void anEntryWithAQueryIsKeptUnderAKeyThatDoesNotShowIt() throws IOException {
-        String key = "http://host/a?private_token=secret 7 etag \"1\"";
+        String key = "http://host/a?private_token=secret 7 etag \"" + DIGEST.replace("sha256:", "") + "\"";
         Path file = write(key, "content");
         Files.writeString(directory.resolve("." + file.getFileName() + ".0123456789abcdef.state"), key);
         CacheMigration.upgradeKeys(store, RULES);
@@ -86,5 +87,15 @@ class CacheMigrationTest {
 
         assertThat(store.files()).allSatisfy(path -> assertThat(path).content().doesNotContain("secret"));
         assertThat(read(RULES.upgradeKey(key))).asString().isEqualTo("content");
+    }
+
+    @Test
+    void aDownloadThatCannotBeVerifiedIsEvicted() throws IOException {
+        for (String key : List.of(PLAIN, "http://host/a 7 etag \"1\"")) {
+            write(key, "cantent");
+
+            assertThatThrownBy(() -> read(key)).hasMessageContaining("cannot be verified");
+            assertThat(directory).isEmptyDirectory();
+        }
     }
 }
