@@ -88,13 +88,19 @@ final class ApacheTransport implements HttpTransport {
 
     /** One request, on the thread that sends it. The library's resolver has no other way to learn the checked addresses. */
     private static final class Exchange {
+        final HttpUrl url;
         final Routes.Route route;
         /** The connection that carried the request; null if it was not sent, as when a proxy refuses the tunnel. */
         @Nullable
         HttpClientConnection connection;
 
-        Exchange(Routes.Route route) {
+        Exchange(HttpUrl url, Routes.Route route) {
+            this.url = url;
             this.route = route;
+        }
+
+        Optional<Socket> socksSocket() {
+            return route.socksProxy().map(proxy -> new SocksSocket(proxy, url));
         }
     }
 
@@ -128,7 +134,7 @@ final class ApacheTransport implements HttpTransport {
                 .upgrade(socket, host, port, attachment, context);
         PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
                 new DefaultHttpClientConnectionOperator(
-                        proxy -> sockets.get(),
+                        proxy -> CURRENT.get().socksSocket().orElseGet(sockets),
                         null,
                         new CheckedAddresses(),
                         scheme -> "https".equals(scheme) ? tls : null),
@@ -162,7 +168,7 @@ final class ApacheTransport implements HttpTransport {
                 .setResponseTimeout(Timeout.of(timeout))
                 .setProtocolUpgradeEnabled(false)
                 .build());
-        Exchange exchange = new Exchange(route);
+        Exchange exchange = new Exchange(url, route);
         CURRENT.set(exchange);
         // The timeout applies to each read, so an origin could trickle its headers for ever.
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
@@ -172,7 +178,7 @@ final class ApacheTransport implements HttpTransport {
             ClassicHttpResponse response = client.executeOpen(host(url), request, context(route));
             HttpClientConnection connection = exchange.connection;
             if (connection == null
-                    || (route.proxy().isPresent()
+                    || (route.httpProxy().isPresent()
                             && response.getCode() == HttpStatus.SC_PROXY_AUTHENTICATION_REQUIRED)) {
                 request.cancel();
                 throw refusedByProxy(url, route, response.getCode());
@@ -204,7 +210,7 @@ final class ApacheTransport implements HttpTransport {
         HttpClientContext context = HttpClientContext.create();
         // A pooled connection to a private address must not serve a request whose host resolved to a public one.
         context.setUserToken(route.addresses().stream().anyMatch(Routes::isPrivate));
-        route.proxy()
+        route.httpProxy()
                 .ifPresent(proxy -> proxy.credentials().ifPresent(credentials -> {
                     String[] parts = credentials.split(":", 2);
                     BasicCredentialsProvider provider = new BasicCredentialsProvider();
@@ -304,7 +310,7 @@ final class ApacheTransport implements HttpTransport {
 
         @Override
         protected @Nullable HttpHost determineProxy(HttpHost target, HttpContext context) {
-            return CURRENT.get().route.proxy().map(ApacheTransport::host).orElse(null);
+            return CURRENT.get().route.httpProxy().map(ApacheTransport::host).orElse(null);
         }
     }
 

@@ -115,14 +115,21 @@ public final class Origin implements AutoCloseable {
         // Some servers report 0 because the response to HEAD has no body.
         boolean hasLength =
                 announced.filter(known -> known.length().orElse(0) > 0).isPresent();
-        if (hasLength && request.isContentAddressed()) {
-            // Registries authorize HEAD like GET, and count only GET against their rate limits.
+        if (hasLength && isMeteredManifest(request, head.orElseThrow())) {
             return new Opened(new OriginContent(request, announced.orElseThrow()), Optional.empty());
         }
         if (hasLength && announced.orElseThrow().restriction().isPresent()) {
             return keepIfUnshared(get(request));
         }
         return probe(request, hasLength ? head : Optional.empty());
+    }
+
+    /** Docker Hub authorizes HEAD like GET, and counts every GET of a manifest as a pull. Proxies pass its quota header on. */
+    private static boolean isMeteredManifest(OriginRequest request, ResponseHead head) {
+        return request.isContentAddressed()
+                && request.url().path().matches(".*/manifests/[^/]+")
+                && (request.url().host().endsWith(".docker.io")
+                        || head.header("Docker-RateLimit-Source").isPresent());
     }
 
     /** The successful response to HEAD. Other outcomes prove nothing about GET, except that the origin is unreachable or asks to wait. */

@@ -16,6 +16,8 @@ public final class ProxyRules {
     /** The value of {@code banyan.origin.proxy} that disables all proxies. */
     static final String NONE = "none";
 
+    private static final int SOCKS_PORT = 1080;
+
     private final String configured;
     private final HostPatterns excluded;
     private final Map<String, String> environment;
@@ -34,7 +36,7 @@ public final class ProxyRules {
     /**
      * Parses the address of a proxy; without a scheme it is an HTTP proxy.
      *
-     * @throws IllegalArgumentException if it is not an HTTP or HTTPS proxy; the message contains no password
+     * @throws IllegalArgumentException if it is not an HTTP, HTTPS or SOCKS5 proxy; the message contains no password
      */
     static HttpUrl parse(String proxy) {
         String url = proxy.contains("://") ? proxy : "http://" + proxy;
@@ -45,6 +47,11 @@ public final class ProxyRules {
                 .replace("/", "%2F")
                 .replace("?", "%3F")
                 .replace("#", "%23");
+        if (url.substring(0, start).matches("(?i)socks5h?://")) {
+            HttpUrl server = HttpUrl.parse("http://" + login + url.substring(end));
+            int port = url.substring(end).matches(".*:\\d+/?") ? server.port() : SOCKS_PORT;
+            return new HttpUrl(SocksSocket.SCHEME, server.userInfo(), server.host(), port, "/", Optional.empty());
+        }
         return HttpUrl.parse(url.substring(0, start) + login + url.substring(end));
     }
 
@@ -72,7 +79,7 @@ public final class ProxyRules {
         } catch (IllegalArgumentException e) {
             throw new OriginException(
                     OriginException.Kind.PERMANENT,
-                    "the environment variable " + name + " does not name an HTTP proxy: " + e.getMessage()
+                    "the environment variable " + name + " does not name an HTTP or SOCKS5 proxy: " + e.getMessage()
                             + "; correct it, or set banyan.origin.proxy",
                     e);
         }

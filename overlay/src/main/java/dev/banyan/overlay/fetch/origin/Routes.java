@@ -37,7 +37,15 @@ public final class Routes {
      * @param addresses of the proxy if there is one, else of the server; tried in order
      * @param isPrivate whether the server is known to have private addresses only
      */
-    public record Route(Optional<HttpUrl> proxy, List<InetAddress> addresses, boolean isPrivate) {}
+    public record Route(Optional<HttpUrl> proxy, List<InetAddress> addresses, boolean isPrivate) {
+        Optional<HttpUrl> httpProxy() {
+            return socksProxy().isPresent() ? Optional.empty() : proxy;
+        }
+
+        Optional<HttpUrl> socksProxy() {
+            return proxy.filter(url -> url.scheme().equals(SocksSocket.SCHEME));
+        }
+    }
 
     private final Resolver resolver;
     private final HttpSettings settings;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.FetchWiring;
 import dev.banyan.overlay.fetch.OriginDownload;
 import dev.banyan.overlay.fetch.ServedBytes;
@@ -203,6 +204,35 @@ class OriginTest {
         assertThat(read(check(server.uri("/odd"), PLAIN), 0)).isEqualTo(CONTENT);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"blobs", "manifests"})
+    void headAloneDoesNotAuthorizeAUrlThatEndsWithItsDigest(String kind) {
+        String digest = Sha256.of(CONTENT);
+        server.otherwise(exchange -> {
+            if (exchange.getRequestMethod().equals("HEAD")) {
+                server.send(exchange, CONTENT, "\"1\"");
+            } else {
+                exchange.sendResponseHeaders(403, -1);
+            }
+        });
+
+        assertThatThrownBy(() -> check(server.uri("/v2/app/" + kind + "/" + digest), PLAIN.withDigest(digest)))
+                .hasMessageContaining("status 403");
+    }
+
+    @Test
+    void checkingAManifestDoesNotUseThePullQuotaOfDockerHub() throws Exception {
+        String path = "/v2/app/manifests/" + Sha256.of(CONTENT);
+        server.answer(path, exchange -> {
+            exchange.getResponseHeaders().set("Docker-RateLimit-Source", "account");
+            server.send(exchange, CONTENT, "\"1\"");
+        });
+
+        check(server.uri(path), PLAIN.withDigest(Sha256.of(CONTENT)));
+
+        assertThat(server.requests()).containsExactly("HEAD " + path);
+    }
+
     @Test
     void contentWithoutAValidatorIsRequestedOnceAndNeverResumed() throws Exception {
         server.file("/once", CONTENT, "W/\"1\"");
@@ -366,6 +396,38 @@ class OriginTest {
         try (Origin impatient = TestSettings.origin("first-byte-timeout = 50ms", Map.of(), Routes.Resolver.SYSTEM)) {
             assertThatThrownBy(() -> impatient.ask(server.uri("/slow"), PLAIN, "GET"))
                     .hasMessageContaining("banyan.origin.first-byte-timeout");
+        }
+    }
+
+    private static Origin through(String proxy) {
+        return TestSettings.origin("proxy = \"" + proxy + "\"", Map.of(), host -> {
+            throw new UnknownHostException(host);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"files.test", "127.0.0.1"})
+    void aSocksProxyResolvesTheHostAndItsConnectionIsReused(String host) throws Exception {
+        int port = server.uri("").getPort();
+        try (SocksProxy proxy = new SocksProxy(port, "me:p@s:/s");
+                Origin client = through("socks5h://me:p@s:/s@" + proxy.authority())) {
+            OriginContent found = client.check(Origin.request(URI.create("http://" + host + ":" + port + "/file"), PLAIN)).content();
+
+            assertThat(client.open(found, 0)).hasBinaryContent(CONTENT);
+            assertThat(proxy.hosts).containsOnly(host).hasSizeLessThan(server.requests().size());
+        }
+    }
+
+    @Test
+    void aRefusalOfASocksProxyIsReportedWithoutThePassword() throws Exception {
+        try (SocksProxy proxy = new SocksProxy(server.uri("").getPort(), "me:right");
+                Origin wrong = through("socks5://me:secret@" + proxy.authority());
+                Origin right = through("socks5://me:right@" + proxy.authority())) {
+            assertThatThrownBy(() -> wrong.ask(server.uri("/file"), PLAIN, "GET"))
+                    .hasMessageContaining("the SOCKS proxy " + proxy.authority() + " denied access")
+                    .hasMessageNotContaining("secret");
+            assertThatThrownBy(() -> right.ask(URI.create("http://files.test/file"), PLAIN, "GET"))
+                    .hasMessageContaining("forbids the connection");
         }
     }
 }

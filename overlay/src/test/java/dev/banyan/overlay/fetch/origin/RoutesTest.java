@@ -146,10 +146,10 @@ class RoutesTest {
 
     @Test
     void anUnusableProxyIsReportedWithoutItsPassword() {
-        assertThatThrownBy(() -> routes("proxy = \"socks5://me:secret@proxy.test\"", Map.of()))
+        assertThatThrownBy(() -> routes("proxy = \"socks4://me:secret@proxy.test\"", Map.of()))
                 .hasMessageContaining("banyan.origin.proxy")
                 .hasMessageNotContaining("secret");
-        Routes routes = routes("", Map.of("https_proxy", "socks5://me:secret@proxy.test"));
+        Routes routes = routes("", Map.of("https_proxy", "socks4://me:secret@proxy.test"));
         assertThatThrownBy(() -> routes.toRequested(url("public.test")))
                 .hasMessageContaining("https_proxy")
                 .hasMessageNotContaining("secret");
