@@ -1,12 +1,14 @@
 package dev.banyan.overlay.fetch;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.transfers.TransferWiring;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -23,11 +25,23 @@ final class CacheQueries {
 
     private static final Duration HEARTBEAT = Duration.ofMillis(200);
 
+    /** An operator has cancelled the download, so its clients must not turn to the origin. */
+    static final class Cancelled extends IOException {
+        private static final long serialVersionUID = 1;
+
+        Cancelled(String reason) {
+            super(reason);
+        }
+    }
+
     private final TransferWiring wiring;
     private final Map<String, CompletableFuture<Optional<SharedCopy>>> open = new HashMap<>();
 
     /** For the open queries that allow a download which has not started. */
     private final Map<String, UnsizedDownload> downloads = new HashMap<>();
+
+    /** The keys of the open queries whose downloads have started. */
+    private final Map<TransferId, String> running = new HashMap<>();
 
     CacheQueries(TransferWiring wiring) {
         this.wiring = wiring;
@@ -78,6 +92,13 @@ final class CacheQueries {
         if (download == null || answer == null) {
             return false;
         }
+        TransferId id = wiring.nextId();
+        running.put(id, key);
+        wiring.history().list(id, () -> download.status(id));
+        var unused = answer.whenComplete((content, failure) -> {
+            running.remove(id);
+            wiring.history().unlist(id);
+        });
         try {
             threads.execute(() -> {
                 try {
@@ -98,6 +119,12 @@ final class CacheQueries {
             wiring.group().later(() -> giveUp(key, answer));
         }
         return true;
+    }
+
+    /** Ends a running download for an operator. Its clients fail with a {@link Cancelled}; another member that waits takes over. */
+    void cancel(TransferId id, String reason) {
+        Optional.ofNullable(running.get(id))
+                .ifPresent(key -> fail(key, Objects.requireNonNull(open.get(key)), new Cancelled(reason)));
     }
 
     private void renewLease(String key, UnsizedDownload download, CompletableFuture<Optional<SharedCopy>> answer) {
@@ -132,9 +159,13 @@ final class CacheQueries {
     }
 
     private void giveUp(String key, CompletableFuture<Optional<SharedCopy>> answer) {
+        fail(key, answer, new OverlayException("no member has " + key + " in its cache"));
+    }
+
+    private void fail(String key, CompletableFuture<Optional<SharedCopy>> answer, Exception failure) {
         if (open.remove(key, answer)) {
             wiring.tell((coordinator, now) -> coordinator.unwant(now, key));
-            answer.completeExceptionally(new OverlayException("no member has " + key + " in its cache"));
+            answer.completeExceptionally(failure);
         }
     }
 

@@ -98,8 +98,15 @@ public final class FetchRequests {
         });
     }
 
-    /** Like {@link #fetch(URI, FetchOptions)}, without a check at the origin. The caller is responsible for the client's authorization. */
+    /**
+     * Like {@link #fetch(URI, FetchOptions)}, without a check at the origin. The caller is responsible for the client's authorization.
+     * Content of unknown length is returned once it is complete.
+     */
     public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
+        Optional<String> unsized = content.representation().unsizedKey();
+        if (unsized.isPresent()) {
+            return submit(() -> fetchUnsized(unsized.get(), content));
+        }
         return submit(() -> resources.content(
                 new Origin.Opened(content, Optional.empty()),
                 true,
@@ -166,7 +173,9 @@ public final class FetchRequests {
             result.comesFrom(download.hasSucceeded() ? FetchedContent.From.ORIGIN : copy.from());
             return result;
         } catch (SharedCopy.Failure e) {
-            throw new NotSharedException(problem + ": " + e.getMessage());
+            throw e.getCause() instanceof CacheQueries.Cancelled
+                    ? e
+                    : new NotSharedException(problem + ": " + e.getMessage());
         }
     }
 

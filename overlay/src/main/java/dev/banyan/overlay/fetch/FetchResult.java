@@ -86,6 +86,8 @@ public final class FetchResult implements FetchedContent {
     /** Whether the client has seen the version or any byte, so that other content must not take this one's place. */
     private volatile boolean committed;
 
+    private volatile boolean clientVerifiesDigest;
+
     private int rejoins;
 
     private FetchResult(
@@ -149,7 +151,7 @@ public final class FetchResult implements FetchedContent {
 
     /** Returns whether the content is provably the described version. From then on, no other version replaces it. */
     public static boolean matches(FetchedContent content, Representation described) {
-        return described.version().map(Sha256::hex).equals(Optional.of(content.version()));
+        return described.unsizedKey().or(described::version).map(Sha256::hex).equals(Optional.of(content.version()));
     }
 
     private static String identityOf(Representation found) {
@@ -250,7 +252,7 @@ public final class FetchResult implements FetchedContent {
     /**
      * Requests the content in segments, or from the origin.
      *
-     * @param offset 0 unless a validator identifies the content
+     * @param offset 0 unless a validator identifies the content, or the client verifies its digest
      * @throws IOException a {@link NotSharedException} if the origin now reports another length
      */
     InputStream download(long offset) throws IOException {
@@ -366,6 +368,20 @@ public final class FetchResult implements FetchedContent {
     @Override
     public Source<ByteString, NotUsed> content(long position) {
         return parts(position, reader -> reader.readPart(PART_BYTES_MAX));
+    }
+
+    /** Returns whether the content is read in segments, so that the cache does not keep it for a repeated request. */
+    public boolean isSegmented() {
+        return segments != null;
+    }
+
+    /** Declares that the client has the first part and verifies the digest of the whole, so that this part need not be downloaded again. */
+    public void leaveDigestToClient() {
+        clientVerifiesDigest = true;
+    }
+
+    boolean clientVerifiesDigest() {
+        return clientVerifiesDigest;
     }
 
     /** Returns the name of the cache entry that holds or receives the whole content, if there is one. */

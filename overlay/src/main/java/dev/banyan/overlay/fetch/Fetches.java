@@ -181,7 +181,10 @@ public final class Fetches implements FetchHandler {
 
     /** Ends a download of this node for an operator. Any thread. */
     public void cancel(TransferId id, String reason) {
-        group.later(() -> downloadIn(id).ifPresent(header -> apply(core.cancel(wiring.nowNanos(), header, reason))));
+        group.later(() -> downloadIn(id)
+                .ifPresentOrElse(
+                        header -> apply(core.cancel(wiring.nowNanos(), header, reason)),
+                        () -> queries.cancel(id, reason)));
     }
 
     @Override

@@ -15,8 +15,8 @@ import java.security.MessageDigest;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads content as one stream: a response that bypasses the cache, or {@link Segments}. Only content with a strong validator is requested from an offset: a digest can be checked
- * only over all bytes, and without either nothing says that a range belongs to the same content.
+ * Reads content as one stream: a response that bypasses the cache, or {@link Segments}. It starts at an offset only if a strong validator,
+ * or a digest that the client verifies, shows that the range belongs to the same content.
  */
 final class OriginBlocks implements BlockSource {
     private static final int BLOCK_BYTES_MIN = 64 * 1024;
@@ -30,6 +30,8 @@ final class OriginBlocks implements BlockSource {
     private volatile boolean closed;
     /** The offset of the next byte of {@link #body}. */
     private long cursor;
+
+    private boolean verifiesDigest;
 
     OriginBlocks(FetchResult result) {
         this.result = result;
@@ -52,15 +54,16 @@ final class OriginBlocks implements BlockSource {
     public @Nullable Unproven read(long position, int length, byte[] into, int offset) throws IOException {
         InputStream in = body;
         if (in == null || position < cursor) {
-            in = open(hasValidator() ? position : 0);
+            boolean isVerifiedLater = offered().digest().isPresent() && result.clientVerifiesDigest();
+            in = open(hasValidator() || isVerifiedLater ? position : 0);
         }
         while (cursor < position) {
             fill(in, into, offset, (int) Math.min(length, position - cursor));
         }
         fill(in, into, offset, length);
-        if (cursor == result.bytes() && offered().digest().isPresent()) {
+        if (cursor == result.bytes() && verifiesDigest) {
             try {
-                Digests.requireKey(offered().digest().get(), whole);
+                Digests.requireKey(offered().digest().orElseThrow(), whole);
             } catch (StoreException e) {
                 result.failedDigestCheck();
                 throw e;
@@ -75,6 +78,7 @@ final class OriginBlocks implements BlockSource {
         body = in;
         cursor = offset;
         whole.reset();
+        verifiesDigest = offset == 0 && offered().digest().isPresent();
         if (closed) {
             closeBody();
             throw new ClosedChannelException();
@@ -90,7 +94,7 @@ final class OriginBlocks implements BlockSource {
                     new EOFException(
                             "the response ended after " + (cursor + count) + " of " + result.bytes() + " bytes"));
         }
-        if (offered().digest().isPresent()) {
+        if (verifiesDigest) {
             whole.update(into, offset, length);
         }
         cursor += length;

@@ -1,6 +1,8 @@
 package dev.banyan.overlay.fetch;
 
+import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.Origin;
@@ -9,6 +11,7 @@ import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import dev.banyan.overlay.fetch.origin.core.Representation;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.ClosedChannelException;
 import java.security.DigestInputStream;
@@ -34,6 +37,8 @@ final class UnsizedDownload {
     private final OriginContent content;
     private final FetchResources resources;
     private final FetchRequests requests;
+    private volatile Optional<InputStream> connection = Optional.empty();
+    private volatile long receivedBytes;
     private volatile boolean cancelled;
     private volatile boolean succeeded;
     private volatile long lastDataNanos = System.nanoTime();
@@ -68,6 +73,7 @@ final class UnsizedDownload {
 
     private void copy(OutputStream out) throws IOException {
         Origin.Opened response = resources.origin().get(content.request());
+        connection = response.body();
         Optional<String> digest = content.request().digest();
         try (DigestInputStream body = new DigestInputStream(response.body().orElseThrow(), Sha256.create())) {
             Representation found = response.content().representation();
@@ -87,6 +93,7 @@ final class UnsizedDownload {
                 bytes += length;
                 reservedBytes = bytes > reservedBytes ? reserve(bytes) : reservedBytes;
                 out.write(part, 0, length);
+                receivedBytes = bytes;
             }
             if (digest.isPresent()) {
                 Digests.requireKey(digest.get(), body.getMessageDigest());
@@ -128,8 +135,17 @@ final class UnsizedDownload {
         return succeeded;
     }
 
-    /** Stops the download at its next read. Any thread. */
+    /** Returns its entry in the list of transfers. Any thread. */
+    TransferStatus status(TransferId id) {
+        long bytes = receivedBytes;
+        return new TransferStatus(
+                id.toString(), id.source(), content.request().name(), bytes, bytes, 0, TransferStatus.State.RECEIVING,
+                0, 0, 0, 0, 0, 0, Duration.ZERO, "", Optional.empty(), Optional.empty(), false, true, Optional.empty());
+    }
+
+    /** Stops the download. Any thread; never blocks. */
     void cancel() {
         cancelled = true;
+        connection.ifPresent(body -> resources.downloads().offer(() -> Origin.close(body)));
     }
 }

@@ -25,7 +25,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.slf4j.Logger;
@@ -41,6 +43,9 @@ public final class TransferHistory {
     private final Map<TransferId, TransferEntry> entries = new LinkedHashMap<>();
     /** Incoming transfers that an internal error has interrupted and that have not resumed. */
     private final Set<TransferId> interrupted = new LinkedHashSet<>();
+
+    /** Running downloads of unknown length; at most one for each download thread. */
+    private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
 
     private final OutcomeCounter outcomes = new OutcomeCounter();
     private final TransferActivity activity;
@@ -91,12 +96,27 @@ public final class TransferHistory {
 
     /** See {@link dev.banyan.overlay.Group#transfers}. */
     public synchronized List<TransferStatus> transfers() {
-        return entries.values().stream().map(TransferEntry::status).toList();
+        return Stream.concat(
+                        entries.values().stream().map(TransferEntry::status),
+                        unannounced.values().stream().map(Supplier::get))
+                .toList();
+    }
+
+    /** Lists a download that has no transfer yet, until {@link #unlist}. The supplier must not block. */
+    public synchronized void list(TransferId id, Supplier<TransferStatus> status) {
+        unannounced.put(id, status);
+    }
+
+    /** Removes a download that {@link #list} added. */
+    public synchronized void unlist(TransferId id) {
+        unannounced.remove(id);
     }
 
     /** Empty if the transfer is not listed here. */
     public synchronized Optional<TransferStatus> transfer(TransferId id) {
-        return Optional.ofNullable(entries.get(id)).map(TransferEntry::status);
+        return Optional.ofNullable(entries.get(id))
+                .map(TransferEntry::status)
+                .or(() -> Optional.ofNullable(unannounced.get(id)).map(Supplier::get));
     }
 
     /** The status of each recipient; empty unless this node is the source. */

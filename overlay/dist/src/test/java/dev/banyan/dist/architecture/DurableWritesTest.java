@@ -37,6 +37,7 @@ class DurableWritesTest {
                         "IncomingFile",
                         "SourceFile",
                         "IncomingDirectory",
+                        "PartialFile",
                         "RecursiveSync",
                         "SharedStorage");
     }

@@ -11,6 +11,12 @@ public final class FetchHeaders {
     /** Request: present if the client can read the node's cache directory. */
     public static final String READS_CACHE = "Banyan-Reads-Cache";
 
+    /** Request: present if the client has the bytes before the position, and verifies the digest of the whole content itself. */
+    public static final String VERIFIES_DIGEST = "Banyan-Verifies-Digest";
+
+    /** Present if the content is too large for the cache, so that only the client can keep an interrupted download. */
+    public static final String SEGMENTED = "Banyan-Segmented";
+
     /** The cache entry that has the content. If present, the body consists of {@link dev.banyan.overlay.fetch.BlockChecksums}. */
     public static final String CACHE_ENTRY = "Banyan-Cache-Entry";
 

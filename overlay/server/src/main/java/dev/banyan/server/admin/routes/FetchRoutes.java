@@ -22,6 +22,7 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.ResponseEntity;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -66,10 +67,7 @@ final class FetchRoutes extends AllDirectives {
                                         request.uri(),
                                         request.options(),
                                         http.getHeader(FetchHeaders.OUTPUT).flatMap(FetchRoutes::outputFile)),
-                                content -> afterFirstBytes(
-                                        content,
-                                        request.position(),
-                                        http.getHeader(FetchHeaders.READS_CACHE).isPresent()))
+                                content -> afterFirstBytes(content, request.position(), http))
                         .exceptionally(FetchRoutes::errorResponse)))));
     }
 
@@ -127,11 +125,15 @@ final class FetchRoutes extends AllDirectives {
         return failure.isTimeout() ? FetchHeaders.TIMEOUT : FetchHeaders.NO_RESPONSE;
     }
 
-    private CompletionStage<HttpResponse> afterFirstBytes(FetchedContent content, long position, boolean readsCache) {
+    private CompletionStage<HttpResponse> afterFirstBytes(FetchedContent content, long position, HttpRequest http) {
         if (position > content.bytes()) {
             throw new BadRequestException(
                     "'position' is " + position + ", but the content has only " + content.bytes() + " bytes");
         }
+        if (http.getHeader(FetchHeaders.VERIFIES_DIGEST).isPresent() && content instanceof FetchResult result) {
+            result.leaveDigestToClient();
+        }
+        boolean readsCache = http.getHeader(FetchHeaders.READS_CACHE).isPresent();
         long length = content.bytes() - position;
         if (readsCache && length >= DIRECT_BYTES_MIN && content instanceof FetchResult result) {
             Optional<String> entry = result.cacheEntry();
@@ -166,6 +168,10 @@ final class FetchRoutes extends AllDirectives {
                         .<HttpHeader>map(
                                 reason -> RawHeader.create(FetchHeaders.BYPASS, reason.replaceAll("[^ -~]", "?")))
                         .toList())
+                .addHeaders(
+                        content instanceof FetchResult result && result.isSegmented()
+                                ? List.of(RawHeader.create(FetchHeaders.SEGMENTED, "true"))
+                                : List.of())
                 .withEntity(entity);
     }
 }

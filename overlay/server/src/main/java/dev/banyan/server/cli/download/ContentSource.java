@@ -13,8 +13,9 @@ interface ContentSource {
      * @param bytes the size of the whole content, or {@link dev.banyan.overlay.fetch.origin.OriginContent#UNKNOWN}
      * @param from the name of a {@link dev.banyan.overlay.FetchedContent.From}
      * @param version equal only for parts of the same content
+     * @param isSegmented whether the content is too large for the node's cache
      */
-    record Opened(InputStream body, long bytes, String from, String version) {}
+    record Opened(InputStream body, long bytes, String from, String version, boolean isSegmented) {}
 
     /** The origin is unreachable or overloaded. */
     final class Outage extends IOException {

@@ -4,14 +4,17 @@ import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.security.DigestInputStream;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +23,23 @@ import org.jspecify.annotations.Nullable;
 final class ContentTarget implements AutoCloseable {
     private final @Nullable Path file;
     private final @Nullable Path part;
-    private final OutputStream out;
+    private volatile OutputStream out;
     private final Optional<String> digest;
     private final MessageDigest found;
     private @Nullable String foundDigest;
     private long bytes;
     private volatile boolean closed;
+
+    /** Closes a file that is worth keeping when a signal ends the process. */
+    private final Thread exitHook = new Thread(this::close);
+
+    private @Nullable PartialFile partial;
+    private Consumer<String> notes = note -> {};
+
+    /** The version under which an incomplete file is kept; null if it is deleted. */
+    private @Nullable String keptVersion;
+
+    private boolean hasExitHook;
 
     private ContentTarget(@Nullable Path file, @Nullable Path part, OutputStream out, Optional<String> digest) {
         this.file = file;
@@ -92,11 +106,65 @@ final class ContentTarget implements AutoCloseable {
         return bytes;
     }
 
-    void write(byte[] content, int length) {
+    /**
+     * Continues the file that an interrupted command has kept, and returns its version. Call it before the first write.
+     *
+     * @param notices receives messages for the user
+     */
+    Optional<String> resume(String url, Consumer<String> notices) {
+        Optional<String> version = takePartial(url, notices);
+        hashResumed();
+        return version;
+    }
+
+    private synchronized Optional<String> takePartial(String url, Consumer<String> notices) {
+        requireOpen();
+        if (part == null || file == null) {
+            return Optional.empty();
+        }
+        notes = notices;
+        partial = new PartialFile(file, url);
+        try {
+            Optional<String> version = partial.takeInto(part);
+            out.close();
+            out = new FileOutputStream(part.toFile(), true);
+            bytes = Files.size(part);
+            version.ifPresent(this::keepIfInterrupted);
+            return version;
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot resume the download of " + file + ": " + e, e);
+        }
+    }
+
+    /** This can take minutes, so it must not block {@link #close}. */
+    private void hashResumed() {
+        if (part != null && bytes > 0 && digest.isPresent()) {
+            try (InputStream in = new DigestInputStream(Files.newInputStream(part), found)) {
+                in.transferTo(OutputStream.nullOutputStream());
+            } catch (IOException e) {
+                throw new CommandFailedException("cannot read " + part + ": " + e, e);
+            }
+        }
+    }
+
+    /** Makes {@link #close} keep an incomplete file for {@link #resume}. */
+    synchronized void keepIfInterrupted(String version) {
+        requireOpen();
+        if (partial != null) {
+            keptVersion = version;
+            if (!hasExitHook) {
+                Runtime.getRuntime().addShutdownHook(exitHook);
+                hasExitHook = true;
+            }
+        }
+    }
+
+    synchronized void write(byte[] content, int length) {
         requireOpen();
         try {
             out.write(content, 0, length);
         } catch (IOException e) {
+            keptVersion = null;
             throw new CommandFailedException(
                     "cannot write " + (part == null ? "to stdout" : part) + ": " + e.getMessage(), e);
         }
@@ -118,7 +186,8 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** Discards what has been written. */
-    void restart() {
+    synchronized void restart() {
+        keptVersion = null;
         try {
             if (part != null && out instanceof FileOutputStream file) {
                 file.getChannel().truncate(0);
@@ -144,8 +213,9 @@ final class ContentTarget implements AutoCloseable {
     }
 
     /** Verifies the digest and commits the file. */
-    void finish() {
+    synchronized void finish() {
         requireOpen();
+        keptVersion = null;
         if (digest.isPresent() && !hasDigest()) {
             throw new CommandFailedException("the content has the digest " + foundDigest() + ", not " + digest.get()
                     + " (--digest)" + (file == null ? "" : "; nothing was written"));
@@ -161,7 +231,7 @@ final class ContentTarget implements AutoCloseable {
         }
     }
 
-    /** Deletes the temporary file unless it was committed. */
+    /** Deletes the temporary file unless it was committed, or is worth keeping. */
     @Override
     public void close() {
         closed = true;
@@ -169,12 +239,37 @@ final class ContentTarget implements AutoCloseable {
             return;
         }
         try {
-            out.close();
-            if (part != null) {
-                Files.deleteIfExists(part);
+            if (part == null) {
+                // Without the lock, which a write to a pipe can hold indefinitely.
+                out.close();
+            } else {
+                keepOrDelete(part);
             }
         } catch (IOException e) {
             throw new CommandFailedException("cannot close " + (part == null ? file : part) + ": " + e, e);
+        }
+    }
+
+    private synchronized void keepOrDelete(Path temporary) throws IOException {
+        try {
+            out.close();
+            if (partial != null && keptVersion != null && bytes > 0) {
+                partial.keep(temporary, keptVersion);
+                notes.accept("banyan: kept " + bytes + " bytes in " + partial.path()
+                        + "; repeat the command to resume, or delete that file");
+            }
+        } finally {
+            keptVersion = null;
+            removeExitHook();
+            Files.deleteIfExists(temporary);
+        }
+    }
+
+    private void removeExitHook() {
+        try {
+            Runtime.getRuntime().removeShutdownHook(exitHook);
+        } catch (IllegalStateException e) {
+            // The process is already shutting down.
         }
     }
 }

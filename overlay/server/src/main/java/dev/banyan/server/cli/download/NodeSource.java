@@ -47,6 +47,9 @@ final class NodeSource implements ContentSource {
     /** Only one response uses the cache directly, so that a retry does not repeat its failure. */
     private boolean hasReadCache;
 
+    /** False while this command continues the partial file of an earlier one. */
+    private boolean hasRequestedStart;
+
     NodeSource(Console console, AdminClient client, URI uri, FetchOptions options, Netrc netrc, LocalFiles files) {
         this.files = files;
         this.console = console;
@@ -63,6 +66,7 @@ final class NodeSource implements ContentSource {
     /** @throws NotSharedException if the command must download it from the origin itself */
     @Override
     public Opened open(long position) throws IOException {
+        hasRequestedStart |= position == 0;
         StreamedResponse response = client.downloads().fetch(uri, options, position, requestHeaders());
         if (response.status() != HttpURLConnection.HTTP_OK) {
             throw failure(response, position);
@@ -81,12 +85,16 @@ final class NodeSource implements ContentSource {
                         : response.body(),
                 bytes,
                 header(response, FetchHeaders.FROM).orElse("UNDECIDED"),
-                header(response, FetchHeaders.VERSION).orElse(""));
+                header(response, FetchHeaders.VERSION).orElse(""),
+                header(response, FetchHeaders.SEGMENTED).isPresent());
     }
 
     private Map<String, String> requestHeaders() {
         Map<String, String> headers = new HashMap<>();
         headers.put(FetchHeaders.REQUEST, requestId);
+        if (!hasRequestedStart) {
+            headers.put(FetchHeaders.VERIFIES_DIGEST, "true");
+        }
         files.output()
                 .map(path -> URLEncoder.encode(path.toString(), StandardCharsets.UTF_8))
                 .filter(text -> text.length() <= OUTPUT_CHARS_MAX)

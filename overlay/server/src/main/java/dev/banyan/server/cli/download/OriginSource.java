@@ -57,6 +57,6 @@ final class OriginSource implements ContentSource {
 
     private static Opened opened(OriginContent content, InputStream body) {
         String version = content.representation().version().map(Sha256::hex).orElse("");
-        return new Opened(body, content.bytes(), "ORIGIN", version);
+        return new Opened(body, content.bytes(), "ORIGIN", version, false);
     }
 }

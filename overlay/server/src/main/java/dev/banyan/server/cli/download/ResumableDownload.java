@@ -63,6 +63,7 @@ final class ResumableDownload {
     /** Downloads everything. Returns where the content came from. */
     String run(ContentSource first) {
         ContentSource source = first;
+        version = target.resume(url, console::note).orElse("");
         try {
             while (true) {
                 long startNanos = System.nanoTime();
@@ -95,7 +96,10 @@ final class ResumableDownload {
                 throw new ContentSource.Changed();
             }
             version = opened.version();
-            from = resumed ? from : opened.from();
+            from = resumed && !from.equals("UNDECIDED") ? from : opened.from();
+            if (opened.isSegmented()) {
+                target.keepIfInterrupted(version);
+            }
             boolean hasLength = opened.bytes() != OriginContent.UNKNOWN;
             if (progress == null && hasLength) {
                 progress = display.apply(opened.bytes());
