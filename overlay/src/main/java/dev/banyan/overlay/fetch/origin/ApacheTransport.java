@@ -108,14 +108,14 @@ final class ApacheTransport implements HttpTransport {
 
     private final CloseableHttpClient client;
 
-    ApacheTransport(HttpSettings settings) {
-        this(settings, () -> new Socket(Proxy.NO_PROXY));
+    ApacheTransport(HttpSettings settings, TlsFiles.Source servers) {
+        this(settings, servers, () -> new Socket(Proxy.NO_PROXY));
     }
 
     /** With a source of unconnected sockets. */
-    ApacheTransport(HttpSettings settings, Supplier<Socket> sockets) {
+    ApacheTransport(HttpSettings settings, TlsFiles.Source servers, Supplier<Socket> sockets) {
         this.client = HttpClients.custom()
-                .setConnectionManager(pool(new OriginTrust(settings), sockets))
+                .setConnectionManager(pool(new OriginTrust(settings, servers), sockets))
                 .setRoutePlanner(new ProxyPlanner())
                 .setRequestExecutor(new RecordingExecutor())
                 .setRetryStrategy(new StaleConnectionRetry())
@@ -130,7 +130,7 @@ final class ApacheTransport implements HttpTransport {
     private static PoolingHttpClientConnectionManager pool(OriginTrust trust, Supplier<Socket> sockets) {
         // The JDK's own check of host names rejects those with an underscore.
         TlsSocketStrategy tls = (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
-                        trust.context(), HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier())
+                        trust.context(CURRENT.get().url), HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier())
                 .upgrade(socket, host, port, attachment, context);
         PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
                 new DefaultHttpClientConnectionOperator(
