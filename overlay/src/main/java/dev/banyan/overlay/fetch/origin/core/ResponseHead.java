@@ -37,6 +37,12 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     private static final Pattern CONTENT_RANGE =
             Pattern.compile("(?i)bytes[ =]\\s*(?<first>\\d{1,18})-\\d{1,18}/(?:(?<total>\\d{1,18})|\\*)");
 
+    private static final Pattern RFC_850_DATE = Pattern.compile("^(\\d\\d)-(\\w{3})-(\\d\\d) ");
+    private static final Pattern ASCTIME_DATE = Pattern.compile("^\\w{3} (\\w{3}) +(\\d\\d?) (\\S+) (\\d{4})$");
+
+    /** Earlier two-digit years are in the 21st century. */
+    private static final int EPOCH_YEAR = 70;
+
     public ResponseHead {
         headers = caseless(headers);
         sent = caseless(sent);
@@ -59,7 +65,7 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     }
 
     /** The elements of a comma-separated header over all its lines, in lower case. */
-    List<String> elements(String name) {
+    public List<String> elements(String name) {
         return lines(name).stream()
                 .flatMap(line -> Arrays.stream(line.split(",", -1)))
                 .map(element -> element.strip().toLowerCase(Locale.ROOT))
@@ -68,16 +74,26 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     }
 
     /** A header that holds an HTTP date; empty if it is absent or malformed. */
-    Optional<Instant> date(String name) {
+    public Optional<Instant> date(String name) {
+        return header(name).flatMap(ResponseHead::parseDate);
+    }
+
+    /** Parses an HTTP date; empty if it is malformed. */
+    public static Optional<Instant> parseDate(String text) {
         try {
             // Without the day of the week, which servers get wrong and nothing depends on.
-            return header(name)
-                    .map(text -> text.substring(text.indexOf(',') + 1).strip())
-                    .map(text -> OffsetDateTime.parse(text, DateTimeFormatter.RFC_1123_DATE_TIME)
-                            .toInstant());
+            String date = inCurrentDateFormat(text.substring(text.indexOf(',') + 1).strip());
+            return Optional.of(OffsetDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }
+    }
+
+    /** Translates the two obsolete formats of RFC 9110, 5.6.7. */
+    private static String inCurrentDateFormat(String text) {
+        return RFC_850_DATE
+                .matcher(ASCTIME_DATE.matcher(text).replaceFirst("$2 $1 $4 $3 GMT"))
+                .replaceFirst(date -> Integer.parseInt(date.group(3)) < EPOCH_YEAR ? "$1 $2 20$3 " : "$1 $2 19$3 ");
     }
 
     /** Whether the body is the whole representation. */
@@ -123,6 +139,11 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
                 .or(() -> date("Retry-After")
                         .map(until -> Duration.between(date("Date").orElse(now), until))
                         .map(wait -> wait.isNegative() ? Duration.ZERO : wait));
+    }
+
+    /** These headers with another status. */
+    public ResponseHead withStatus(int other) {
+        return new ResponseHead(url, other, headers, sent);
     }
 
     /** This response as one to a request with {@code Range}: some servers send the range with status 200. */

@@ -86,11 +86,24 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** RFC 9111, 5.2.2.5 and 5.2.2.7. A {@code private} that lists header fields does not concern the body, but few caches rely on that. */
     private static Optional<String> forbiddingDirective(ResponseHead response) {
+        if (isPrivateByDefault(response)) {
+            return Optional.empty();
+        }
         return response.elements("Cache-Control").stream()
                 .map(directive -> directive.split("=", 2)[0].strip())
                 .filter(name -> name.equals("private") || name.equals("no-store"))
                 .findFirst()
                 .map(name -> "the origin marks it 'Cache-Control: " + name + "'");
+    }
+
+    /**
+     * Google Cloud Storage marks every object that is not public in this way. All authorized clients get the same bytes, as from other object
+     * stores, and each one is checked at the origin.
+     */
+    private static boolean isPrivateByDefault(ResponseHead response) {
+        return response.header("x-goog-generation").isPresent()
+                && response.elements("Cache-Control").equals(List.of("private", "max-age=0"))
+                && Validator.of(response).filter(known -> !known.isDate()).isPresent();
     }
 
     private static List<String> encodings(ResponseHead response) {

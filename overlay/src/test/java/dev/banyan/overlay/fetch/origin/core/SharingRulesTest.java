@@ -137,6 +137,25 @@ class SharingRulesTest {
         assertThat(key(URL + "?sig=one", MODIFIED, LATER)).isNotEqualTo(key(URL + "?sig=two", MODIFIED, LATER));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Tue Mar  3 10:00:00 2026", "Tuesday, 03-Mar-26 10:00:00 GMT"})
+    void obsoleteDateFormatsAreValidators(String date) {
+        assertThat(ResponseHead.parseDate(date)).contains(Instant.parse("2026-03-03T10:00:00Z"));
+        assertThat(key(URL, "Last-Modified: " + date, LATER)).isPresent();
+    }
+
+    @Test
+    void onlyTheDefaultMarkingOfAPrivateObjectStoreAllowsSharing() {
+        String store = "X-Goog-Generation: 1";
+        String marking = "Cache-Control: private, max-age=0";
+
+        assertThat(key(URL + "?X-Goog-Signature=a", TAG, store, marking)).contains(keyFor("Bearer b", TAG, store, marking));
+        assertThat(key(URL, TAG, marking)).isEmpty();
+        assertThat(key(URL, MODIFIED, LATER, store, marking)).isEmpty();
+        assertThat(key(URL, TAG, store, "Cache-Control: private")).isEmpty();
+        assertThat(key(URL, TAG, store, marking + ", no-store")).isEmpty();
+    }
+
     @Test
     void noKeyHoldsTheHashOfAPassword() {
         Map<String, String> login = Map.of("Authorization", "Basic bWU6cHc=");
