@@ -20,18 +20,25 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /** One request and its response. Writes block while the client does not read. Used by the handler's thread only. */
 public final class HttpExchange {
     /** The length of a body that is not known in advance. */
     public static final long UNKNOWN_LENGTH = -1;
+
+    /** Clients send these characters as they are, but {@link URI} rejects or misreads them. It accepts brackets in a query. */
+    private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
     private final Channel channel;
     private final HttpRequest request;
@@ -78,6 +85,11 @@ public final class HttpExchange {
     /** All request header fields with this name, in order. */
     public List<String> headers(String name) {
         return request.headers().getAll(name);
+    }
+
+    /** The names of the request's header fields. */
+    public Set<String> headerNames() {
+        return request.headers().names();
     }
 
     /** The response header, which can be changed until {@link #respond}. The server adds the framing fields. */
@@ -151,6 +163,21 @@ public final class HttpExchange {
         send(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, 0, length)));
     }
 
+    /** Returns an unbuffered stream that calls {@link #write}. Closing it has no effect. */
+    public OutputStream responseBody() {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                HttpExchange.this.write(offset == 0 ? bytes : Arrays.copyOfRange(bytes, offset, offset + length), length);
+            }
+        };
+    }
+
     private void send(HttpObject part) throws IOException {
         if (!channel.isActive()) {
             throw new IOException("the client has disconnected");
@@ -187,7 +214,11 @@ public final class HttpExchange {
 
     private boolean parseTarget() {
         try {
-            uri = new URI(request.uri());
+            String[] parts = request.uri().split("\\?", 2);
+            parts[0] = parts[0].replace("[", "%5B").replace("]", "%5D");
+            uri = new URI(UNESCAPED
+                    .matcher(String.join("?", parts))
+                    .replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0))));
             return !uri.isOpaque();
         } catch (URISyntaxException e) {
             return false;

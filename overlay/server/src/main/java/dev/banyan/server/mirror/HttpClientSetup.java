@@ -1,23 +1,41 @@
 package dev.banyan.server.mirror;
 
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.util.List;
 
 /** The configuration that points a client at one port of the HTTP mirror. */
 record HttpClientSetup(int port, MirroredOrigin origin) {
+    private static final String PYPI = "https://pypi.org";
+    private static final String PYPI_FILES = "https://files.pythonhosted.org";
+
+    /** A proxy on another machine cannot reach the mirror. */
+    private static final String NO_PROXY = "export no_proxy=\"127.0.0.1,${no_proxy:-${NO_PROXY:-localhost}}\"";
+
     private String mirror() {
         return "http://127.0.0.1:" + port;
     }
 
     List<String> huggingFace() {
         return List.of(
-                "# If the hub is " + origin.base() + ":", "export HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1");
+                "# If the hub is " + origin.base() + ":", "export HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1", NO_PROXY);
     }
 
     List<String> apt() {
         return List.of(
-                "# In /etc/apt/sources.list and sources.list.d, replace " + origin.base() + " with " + mirror() + ":",
+                "# To use the mirror for the sources of " + origin.base() + ", run as root:",
+                "#   echo 'Acquire::http::Proxy::127.0.0.1 \"DIRECT\";' > /etc/apt/apt.conf.d/50banyan-mirror",
+                "#   " + replaceInSources(origin.base(), mirror()),
+                "# To undo that: " + replaceInSources(mirror(), origin.base()),
+                "# A new source has this form:",
                 "deb " + mirror() + " SUITE COMPONENT",
                 "# For a login, add to /etc/apt/auth.conf: machine " + mirror() + " login USER password PASSWORD");
+    }
+
+    /** Matches whole path segments, so that a mirror of /debian leaves /debian-security alone. */
+    private static String replaceInSources(String from, String to) {
+        String script = "s#(\\s|URIs:)" + from.replaceAll("[.\\[$()*+]", "\\\\$0") + "(/|\\s|$)#\\1" + to.replace("&", "\\&") + "\\2#g";
+        return "find /etc/apt/sources.list* \\( -name '*.list' -o -name '*.sources' \\) -exec sed -i --follow-symlinks -E '"
+                + script.replace("'", "'\\''") + "' {} +";
     }
 
     List<String> maven() {
@@ -34,15 +52,31 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
     }
 
     List<String> curl() {
-        return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirror() + "/PATH");
+        return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirror() + "/PATH" );
     }
 
     List<String> pip() {
+        if (origin.base().equals(PYPI_FILES)) {
+            return List.of("# " + PYPI_FILES + " needs no set-up: the index links to " + mirror() + ".");
+        }
         String path = origin.base().matches(".*/\\+?simple") ? "/" : "/simple/";
-        return List.of("# If the index is " + origin.base() + path + ":", "export PIP_INDEX_URL=" + mirror() + path);
+        return List.of(
+                "# If the index is " + origin.base() + path + ":",
+                "export PIP_INDEX_URL=" + mirror() + path,
+                NO_PROXY,
+                (origin.base() + "/").startsWith(PYPI + "/")
+                        ? "# Its files are shared only if banyan.mirror.http also has a port for " + PYPI_FILES + "."
+                        : "# Files outside " + origin.base() + " are shared only if banyan.mirror.http also has a port for them.");
     }
 
     List<String> npm() {
-        return List.of("# If the registry is " + origin.base() + ":", "export npm_config_registry=" + mirror() + "/");
+        HttpUrl url = HttpUrl.parse(origin.base());
+        return List.of(
+                "# If the registry is " + origin.base() + " (the second variable keeps the mirror out of lock files):",
+                "export npm_config_registry=" + mirror() + "/ npm_config_omit_lockfile_registry_resolved=true",
+                NO_PROXY,
+                "# If a lock file has URLs of this registry: export npm_config_replace_registry_host="
+                        + (url.path().equals("/") ? url.host() : origin.base()),
+                "# For a login, add to ~/.npmrc: //127.0.0.1:" + port + "/:_authToken=TOKEN");
     }
 }

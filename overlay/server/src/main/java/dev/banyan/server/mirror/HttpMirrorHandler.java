@@ -1,6 +1,7 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.FetchRequests;
+import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
 import java.io.IOException;
@@ -16,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param group downloads content through the group
  */
-record HttpMirrorHandler(MirroredOrigin mirrored, Supplier<Origin> origin, GroupDownloads group)
+record HttpMirrorHandler(MirroredOrigin mirrored, MirrorLinks links, FetchResources resources, Supplier<FetchRequests> group, StoredResponses stored, OriginWait originWait)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);
 

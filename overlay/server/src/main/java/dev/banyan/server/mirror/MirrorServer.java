@@ -51,7 +51,21 @@ public final class MirrorServer implements AutoCloseable {
             Supplier<FetchRequests> group,
             FetchResources origins,
             Function<String, List<ServedImage>> pushed) {
-        return start(settings, GroupDownloads.of(group), key -> group.get().cached(key), origins, pushed);
+        MirrorServer mirror = start(settings, GroupDownloads.of(group), key -> group.get().cached(key), origins, pushed);
+        if (!settings.http().isEmpty()) {
+            StoredResponses stored = new StoredResponses(group);
+            mirror.listen(
+                    "banyan-http-mirror",
+                    settings.http().keySet(),
+                    port -> new HttpMirrorHandler(
+                            Objects.requireNonNull(settings.http().get(port)),
+                            new MirrorLinks(settings.http(), port),
+                            origins,
+                            group,
+                            stored,
+                            new OriginWait(origins.blocking())));
+        }
+        return mirror;
     }
 
     /** @param kept finds cached content by key in the group, without contacting its origin */
@@ -73,13 +87,6 @@ public final class MirrorServer implements AutoCloseable {
                     "banyan-mirror",
                     settings.allPorts(),
                     port -> new MirrorHandler(settings, port, clients, tags, new PushedRegistry(settings, pushed)));
-        }
-        if (!settings.http().isEmpty()) {
-            mirror.listen(
-                    "banyan-http-mirror",
-                    settings.http().keySet(),
-                    port -> new HttpMirrorHandler(
-                            Objects.requireNonNull(settings.http().get(port)), origins::origin, fetch));
         }
         return mirror;
     }

@@ -1,52 +1,97 @@
 package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Selects the header fields that pass the HTTP mirror. Cookies and the Xet fields of the Hugging Face Hub do not. */
 final class MirroredHeaders {
-    /** Request fields that authorize the client or select the content. */
-    static final List<String> SELECTORS =
-            List.of("Accept", "Authorization", "Private-Token", "Job-Token", "Deploy-Token");
+    static final String VIA = "1.1 banyan";
 
     static final List<String> CONDITIONS =
             List.of("If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since", "Cache-Control", "Pragma");
+
     static final List<String> RANGE = List.of("Range", "If-Range");
+
+    /** Any other request field may authorize the client or select the content. */
+    private static final Pattern NOT_SELECTORS = Pattern.compile(
+            String.join(
+                    "|",
+                    // Of the connection.
+                    "host|connection|keep-alive|te|trailer|transfer-encoding|upgrade|http2-settings|expect|proxy-.*",
+                    // Forwarded separately.
+                    "range|if-.*|cache-control|pragma|accept-encoding|via|content-.*",
+                    // They could change the method, the target or the client's address.
+                    "forwarded|x-forwarded-.*|x-real-ip|x-original-.*|x-rewrite-url|x-(http-)?method(-override)?",
+                    // They describe the client, and would prevent sharing.
+                    "cookie|user-agent|referer|origin|from|date|dnt|priority|sec-.*|upgrade-insecure-requests",
+                    "accept-(language|charset)|want-.*|cache-store|expires",
+                    "npm-(auth-type|command|in-ci|scope|session)|pacote-.*|x-fetch-attempts|x-hf-download-counter",
+                    "x-request-id|x-amzn-trace-id|traceparent|tracestate|baggage|b3|x-b3-.*|sentry-trace|x-datadog-.*"),
+            Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern GZIP = Pattern.compile("(?i)(^|,)\\s*gzip\\s*($|,|;\\s*q=[0.]*[1-9])");
 
     private static final List<String> OF_CONTENT = List.of(
             "Content-Type",
             "Content-Encoding",
             "Content-Disposition",
+            "Content-Language",
             "Accept-Ranges",
             "ETag",
             "Last-Modified",
             "Date",
             "Vary",
+            "Via",
+            "Link",
             "Retry-After",
             "X-Checksum-Sha1",
             "X-Checksum-Sha256",
-            "X-Checksum-Md5");
+            "X-Checksum-Md5",
+            "X-PyPI-Last-Serial",
+            "Npm-Notice");
 
     /** The target of a redirect must not ask for credentials, or make the requested URL cacheable. */
     private static final List<String> OF_ORIGIN =
-            List.of("WWW-Authenticate", "Cache-Control", "RateLimit", "RateLimit-Policy");
+            List.of("WWW-Authenticate", "Cache-Control", "Age", "Expires", "RateLimit", "RateLimit-Policy");
 
     /** A hub sends these with its redirect, and the origin may itself redirect to the hub. */
-    private static final List<String> OF_HUB =
-            List.of("X-Repo-Commit", "X-Linked-Etag", "X-Linked-Size", "X-Error-Code", "X-Error-Message");
-
-    private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]*)>[^<]*?;\\s*rel=\"?next\\b");
+    private static final List<String> OF_HUB = List.of(
+            "X-Repo-Commit",
+            "X-Linked-Etag",
+            "X-Linked-Size",
+            "X-Error-Code",
+            "X-Error-Message",
+            "X-HF-Warning",
+            "X-Request-Id",
+            "X-Amzn-Trace-Id",
+            "X-Amz-Cf-Id");
 
     private MirroredHeaders() {}
 
+    /** Returns the request fields that may authorize the client or select the content. */
+    static Map<String, String> selectors(HttpExchange exchange) {
+        Map<String, String> selectors = ofRequest(
+                exchange,
+                exchange.headerNames().stream()
+                        .filter(NOT_SELECTORS.asMatchPredicate().negate())
+                        .toList());
+        for (String name : String.join(",", exchange.headers("Connection")).split(",", -1)) {
+            selectors.remove(name.strip());
+        }
+        // The node sends this by default. As a selector, it could give the file another cache key than a preload has.
+        selectors.remove("Accept", "*/*");
+        return selectors;
+    }
+
     /** Returns a mutable map of these request fields. */
     static Map<String, String> ofRequest(HttpExchange exchange, List<String> names) {
-        Map<String, String> headers = new TreeMap<>();
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         for (String name : names) {
             List<String> lines = exchange.headers(name);
             if (!lines.isEmpty()) {
@@ -56,27 +101,22 @@ final class MirroredHeaders {
         return headers;
     }
 
-    /** Sets all response fields except the length and the range. */
-    static void copy(OriginAnswer answer, HttpExchange exchange, MirroredOrigin origin) {
-        OF_CONTENT.forEach(name -> exchange.responseHeaders().set(name, answer.headers(name)));
-        OF_ORIGIN.forEach(name -> exchange.responseHeaders().set(name, answer.headersOfRequestedServer(name)));
-        OF_HUB.forEach(name -> exchange.responseHeaders().set(name, answer.headersOfChain(name)));
-        // An origin's scripts must not run in a browser as a page of this machine.
-        exchange.responseHeaders().set("Content-Security-Policy", "sandbox");
-        Matcher next = NEXT_PAGE.matcher(String.join(", ", answer.headers("Link")));
-        if (next.find()) {
-            String local = onMirror(next.group(1), exchange, origin);
-            exchange.responseHeaders().set("Link", "<" + local + ">; rel=\"next\"");
-        }
+    static boolean acceptsGzip(HttpExchange exchange) {
+        return exchange.headers("Accept-Encoding").stream().anyMatch(GZIP.asPredicate());
     }
 
-    /** An origin that is itself a mirror may link to the same path at its own upstream, which would take the client away from this mirror. */
-    private static String onMirror(String url, HttpExchange exchange, MirroredOrigin origin) {
-        String mirror = "http://" + exchange.header("Host").orElseThrow();
-        if (url.startsWith(origin.base() + "/")) {
-            return mirror + url.substring(origin.base().length());
-        }
-        int samePath = url.indexOf(exchange.uri().getRawPath() + "?");
-        return samePath >= 0 && samePath < url.indexOf('?') ? mirror + url.substring(samePath) : url;
+    /** Returns the status, and the response fields except the length and the range. */
+    static ResponseHead ofResponse(OriginAnswer answer) {
+        Map<String, List<String>> fields = new TreeMap<>();
+        OF_CONTENT.forEach(name -> fields.put(name, answer.headers(name)));
+        OF_ORIGIN.forEach(name -> fields.put(name, answer.headersOfRequestedServer(name)));
+        OF_HUB.forEach(name -> fields.put(name, answer.headersOfChain(name)));
+        fields.values().removeIf(List::isEmpty);
+        return new ResponseHead(HttpUrl.of(answer.uri()), answer.status(), fields, Map.of());
+    }
+
+    /** Returns the part of an entity tag that weak comparison uses. */
+    static String opaqueTag(String tag) {
+        return tag.strip().replaceFirst("^W/", "");
     }
 }

@@ -1,20 +1,24 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.CacheEntries;
 import dev.banyan.overlay.fetch.FetchResult;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.Representation;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.URI;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -34,8 +38,10 @@ final class MirroredRequest {
     /** Smaller files are not worth a transfer in the group. */
     private static final long SHARED_BYTES_MIN = 64 * 1024;
 
-    /** A resumed download. Other ranges are relayed, so that reading a file's index does not download the whole file. */
+    /** A resumed download. Other ranges start no download, so that reading a file's index does not download the whole file. */
     private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
+
+    private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).request());
 
     /** Other errors can be a reaction to the probe's range, so the client's own request follows them. */
     private static final Set<Integer> FINAL_STATUSES =
@@ -45,123 +51,163 @@ final class MirroredRequest {
     private final HttpMirrorHandler mirror;
     private final Origin origin;
     private final OriginRequest request;
+    private final MirroredResponse response;
+    private final Optional<OutageCopy> copy;
 
     MirroredRequest(HttpExchange exchange, URI uri, HttpMirrorHandler mirror) {
         this.exchange = exchange;
         this.mirror = mirror;
-        this.origin = mirror.origin().get();
-        Map<String, String> selectors = MirroredHeaders.ofRequest(exchange, MirroredHeaders.SELECTORS);
-        // The node sends this by default. As a selector, it could give the file another cache key than a preload has.
-        selectors.remove("Accept", "*/*");
-        FetchOptions options = FetchOptions.defaults().withHeaders(selectors);
-        this.request = Origin.request(uri, options);
+        this.origin = mirror.resources().origin();
+        this.request = new OriginRequest(HttpUrl.of(uri), MirroredHeaders.selectors(exchange), Optional.empty());
+        this.response = new MirroredResponse(exchange, mirror.links(), PackageIndex.requestedBy(exchange, request.url()));
+        this.copy = OutageCopy.of(request, response, mirror);
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void accept(OriginAnswer answer) throws IOException;
     }
 
     /** @throws IOException if the origin does not respond, or the response must be aborted */
     void serve() throws IOException {
-        boolean isListing = !exchange.isHead() && HubListing.isAt(exchange.uri().getPath());
-        boolean readsToEnd = exchange.header("Range")
-                .map(range -> OPEN_RANGE.matcher(range).matches())
-                .orElse(true);
-        if (!exchange.isHead() && !isListing && readsToEnd && serveShared()) {
-            return;
-        }
-        try (OriginAnswer answer =
-                send(exchange.method(), MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE))) {
-            // Signed URLs are often valid for GET only.
-            if (exchange.isHead() && answer.status() == Status.FORBIDDEN && headByProbe()) {
-                return;
+        try {
+            if (isWorthProbing()) {
+                send("GET", FIRST_BYTE, this::onProbe);
             }
-            MirroredHeaders.copy(answer, exchange, mirror.mirrored());
-            if (isListing
-                    && answer.status() == Status.OK
-                    && answer.header("Content-Type").orElse("").contains("json")) {
-                exchange.responseHeaders().remove("ETag");
-                exchange.respond(Status.OK, HubListing.withoutXetHashes(answer.body()));
-            } else {
-                exchange.responseHeaders().set("Content-Range", answer.headers("Content-Range"));
-                Relay.sendBody(exchange, answer);
+            if (!exchange.isCommitted()) {
+                send(exchange.method(), rangeOrEncoding(), this::onResponse);
+            }
+        } catch (OriginException e) {
+            if (exchange.isCommitted() || !e.isOutage() || !serveCopy()) {
+                throw e;
             }
         }
     }
 
-    private OriginAnswer send(String method, Map<String, String> range) throws OriginException {
-        Map<String, String> extra = MirroredHeaders.ofRequest(exchange, MirroredHeaders.CONDITIONS);
-        extra.putAll(range);
-        return origin.send(request, method, extra);
+    private boolean serveCopy() throws IOException {
+        return copy.isPresent() && copy.get().serve();
     }
 
-    /** Returns a successful response, which is already closed. Relays a response with one of {@link #FINAL_STATUSES}. */
-    private Optional<OriginAnswer> probe() throws IOException {
-        try (OriginAnswer answer = send("GET", Map.of("Range", new ByteRange(0, 1).request()))) {
-            if (FINAL_STATUSES.contains(answer.status())) {
-                MirroredHeaders.copy(answer, exchange, mirror.mirrored());
-                Relay.sendBody(exchange, answer);
-            }
-            return answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT
-                    ? Optional.of(answer)
-                    : Optional.empty();
-        }
+    private boolean readsToEnd() {
+        return exchange.header("Range").map(range -> OPEN_RANGE.matcher(range).matches()).orElse(true);
     }
 
-    private boolean headByProbe() throws IOException {
-        Optional<OriginAnswer> probe = probe();
-        if (probe.isPresent()) {
-            MirroredHeaders.copy(probe.get(), exchange, mirror.mirrored());
-            exchange.respond(
-                    Status.OK, origin.describe(request, probe.get()).length().orElse(HttpExchange.UNKNOWN_LENGTH));
-        }
-        return exchange.isCommitted();
-    }
-
-    /** Returns false if nothing was sent, and the request must be relayed. */
-    private boolean serveShared() throws IOException {
-        Optional<OriginAnswer> probe = probe();
-        if (probe.isEmpty()) {
-            return exchange.isCommitted();
-        }
-        Representation offered = origin.describe(request, probe.get());
-        long bytes = offered.length().orElse(0);
-        Optional<ByteRange> range = exchange.header("Range")
-                .filter(text -> matchesIfRange(probe.get()))
-                .flatMap(text -> ByteRange.parse(text, bytes));
-        long from = range.map(ByteRange::from).orElse(0L);
-        if (offered.cacheKey().isEmpty() || bytes < SHARED_BYTES_MIN || from >= bytes) {
+    /** A short range costs the origin no more than a probe. An index is much smaller when it is relayed with compression. */
+    private boolean isWorthProbing() {
+        if (exchange.isHead() || response.index().isPresent()) {
             return false;
         }
+        return readsToEnd()
+                || exchange.header("Range")
+                        .flatMap(text -> ByteRange.parse(text, Long.MAX_VALUE))
+                        .filter(range -> range.bytes() >= SHARED_BYTES_MIN || copy.filter(OutageCopy::isOfSharedFile).isPresent())
+                        .isPresent();
+    }
+
+    /** Ranges and HEAD refer to the uncompressed file, which is what the group supplies. */
+    private Map<String, String> rangeOrEncoding() {
+        if (response.index().isEmpty() && exchange.header("Range").isPresent()) {
+            return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE);
+        }
+        return !exchange.isHead() && MirroredHeaders.acceptsGzip(exchange) ? Map.of("Accept-Encoding", "gzip") : Map.of();
+    }
+
+    /** Passes the origin's response to the next step, unless a stored response ends the wait for it. */
+    private void send(String method, Map<String, String> fields, Step next) throws IOException {
+        Map<String, String> extra = response.conditions();
+        extra.putAll(fields);
+        extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Via")));
+        extra.merge("Via", MirroredHeaders.VIA, (earlier, own) -> earlier + ", " + own);
+        OriginWait.Call call = () -> origin.send(request, method, extra);
+        Optional<OriginAnswer> received = copy.isPresent() ? mirror.originWait().await(call, copy.get()) : Optional.of(call.send());
+        if (received.isPresent()) {
+            try (OriginAnswer answer = received.get()) {
+                next.accept(answer);
+            }
+        }
+    }
+
+    private void onResponse(OriginAnswer answer) throws IOException {
+        // Signed URLs are often valid for GET only.
+        if (exchange.isHead() && answer.status() == Status.FORBIDDEN) {
+            send("GET", FIRST_BYTE, this::onProbe);
+        }
+        boolean isOutage = answer.status() >= ResponseHead.SERVER_ERROR && Status.isOutage(answer.status());
+        if (!exchange.isCommitted() && !(isOutage && serveCopy())) {
+            relay(answer, answer.body());
+        }
+    }
+
+    private void relay(OriginAnswer answer, InputStream body) throws IOException {
+        exchange.responseHeaders().set("Content-Range", answer.headers("Content-Range"));
+        try (InputStream kept = copy.isPresent() ? copy.get().keepRelayed(answer, body) : body) {
+            response.send(MirroredHeaders.ofResponse(answer), Relay.length(answer), kept);
+        }
+    }
+
+    /** Sends nothing if the client's own request must follow. */
+    private void onProbe(OriginAnswer probe) throws IOException {
+        if (FINAL_STATUSES.contains(probe.status())) {
+            relay(probe, probe.body());
+        } else if (probe.status() == Status.OK || probe.status() == Status.PARTIAL_CONTENT) {
+            copy.ifPresent(known -> known.observe(probe));
+            Representation offered = describe(probe);
+            ResponseHead head = MirroredHeaders.ofResponse(probe).withStatus(Status.OK);
+            if (exchange.isHead()) {
+                response.send(head, offered.length().orElse(HttpExchange.UNKNOWN_LENGTH), InputStream.nullInputStream());
+            } else if (offered.cacheKey().isPresent() && offered.length().orElse(0) >= SHARED_BYTES_MIN) {
+                probe.close();
+                serveShared(probe, head, offered);
+            } else if (probe.status() == Status.OK && !isSmallerCompressed(head, offered)) {
+                InputStream body = new BufferedInputStream(probe.body());
+                // A single byte may be the requested range, sent without saying so.
+                if (MirroredResponse.peek(body, 2) != 1) {
+                    relay(probe, body);
+                }
+            }
+        }
+    }
+
+    private boolean isSmallerCompressed(ResponseHead head, Representation offered) {
+        return rangeOrEncoding().containsKey("Accept-Encoding")
+                && head.elements("Vary").contains("accept-encoding")
+                && offered.length().orElse(0) >= SHARED_BYTES_MIN;
+    }
+
+    private Representation describe(OriginAnswer probe) {
+        return origin.describe(request, probe);
+    }
+
+    private void serveShared(OriginAnswer probe, ResponseHead head, Representation offered) throws IOException {
+        String key = offered.cacheKey().orElseThrow();
+        long bytes = offered.length().orElseThrow();
+        ByteRange range = response.range(head, bytes).orElse(new ByteRange(0, bytes));
         try {
+            boolean mayDownload = readsToEnd() || range.bytes() == bytes;
+            if (!range.isSatisfiable() || !(mayDownload || new CacheEntries(mirror.group().get()).holds(key))) {
+                return;
+            }
             FetchedContent content = fetch(offered);
             // A client would time out while it waits for an offset that is ahead of the download.
-            if (content.bypassReason().isPresent()
-                    || !FetchResult.matches(content, offered)
-                    || from > content.available()) {
-                return false;
+            if (content.bypassReason().isEmpty() && FetchResult.matches(content, offered) && range.from() <= content.available()) {
+                copy.ifPresent(known -> known.keepShared(probe, key));
+                response.send(head, content, 0);
             }
-            respond(probe.get(), content, range);
-            return true;
         } catch (IOException | ExecutionException | OverlayException e) {
-            if (exchange.isCommitted()
-                    || exchange.disconnected().toCompletableFuture().isDone()) {
+            if (exchange.isCommitted() || exchange.disconnected().toCompletableFuture().isDone()) {
                 throw new IOException("the response for " + request + " was aborted", e);
             }
             LOG.warn("relaying {} from its origin, because the group cannot supply it: {}", request, e.getMessage());
-            return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the node is stopping");
         }
     }
 
-    private boolean matchesIfRange(OriginAnswer probe) {
-        Optional<String> expected = exchange.header("If-Range");
-        return expected.isEmpty()
-                || (!expected.get().startsWith("W/")
-                        && (expected.equals(probe.header("ETag")) || expected.equals(probe.header("Last-Modified"))));
-    }
-
     private FetchedContent fetch(Representation offered) throws IOException, ExecutionException, InterruptedException {
         CompletableFuture<FetchedContent> content = mirror.group()
-                .fetchAuthorized(new OriginContent(request, offered))
+                .get()
+.fetchAuthorized(new OriginContent(request, offered))
                 .toCompletableFuture();
         CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
                 .get();
@@ -171,19 +217,4 @@ final class MirroredRequest {
         return content.get();
     }
 
-    private void respond(OriginAnswer probe, FetchedContent content, Optional<ByteRange> asked) throws IOException {
-        ByteRange range = asked.orElse(new ByteRange(0, content.bytes()));
-        try (InputStream body = content.stream(range.from())) {
-            byte[] buffer = new byte[Relay.BUFFER_BYTES];
-            // Until the status is sent, a failure can still be answered by relaying.
-            int count = body.read(buffer);
-            MirroredHeaders.copy(probe, exchange, mirror.mirrored());
-            exchange.responseHeaders().set(Blob.SOURCE, content.from().name());
-            asked.ifPresent(part -> exchange.responseHeaders().set("Content-Range", part.response(content.bytes())));
-            exchange.respond(asked.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
-            for (; count >= 0; count = body.read(buffer)) {
-                exchange.write(buffer, count);
-            }
-        }
     }
-}

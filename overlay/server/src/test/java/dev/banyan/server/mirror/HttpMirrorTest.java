@@ -4,77 +4,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.server.daemon.StandaloneNode;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A real node that mirrors the path /repo of a web server on loopback. */
-class HttpMirrorTest {
-    private static final String LARGE = "0123456789".repeat(10_000);
-    private static final String TAG = "\"1\"";
-    private static final HttpClient CLIENT =
-            HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
-
-    private static StandaloneNode node;
-    private static WebServer origin;
-    private static int port;
-
-    @BeforeAll
-    static void start(@TempDir Path directory) throws IOException {
-        origin = new WebServer();
-        port = FreePorts.next();
-        Path config = Files.writeString(
-                directory.resolve("a.conf"), """
-                banyan { name = a, light = on, state-directory = "%s", mirror.http { "%d" = "%s" } }
-                """.formatted(directory.resolve("a"), port, origin.uri("/repo/")));
-        node = StandaloneNode.start(NodeConfig.load(config, List.of()));
-    }
-
-    @AfterAll
-    static void stop() {
-        node.close();
-        origin.close();
-    }
-
-    private static byte[] bytes(String text) {
-        return text.getBytes(StandardCharsets.UTF_8);
-    }
-
-    private static HttpResponse<String> send(String method, String path, String... headers) throws Exception {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .method(method, HttpRequest.BodyPublishers.noBody());
-        return CLIENT.send(
-                (headers.length > 0 ? request.headers(headers) : request).build(),
-                HttpResponse.BodyHandlers.ofString());
-    }
-
-    private static String raw(String target, String host) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(bytes("GET " + target + " HTTP/1.0\r\nHost: " + host + "\r\n\r\n"));
-            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        }
-    }
-
+class HttpMirrorTest extends HttpMirrorFixture {
     private static MirrorSettings settings(String more) {
         return MirrorSettings.from(Section.at(
                 ConfigFactory.parseString("mirror { port = 0, registries = [], ports {}\n" + more + "}"), "mirror"));
@@ -268,7 +213,7 @@ class HttpMirrorTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"HUGGINGFACE", "APT", "MAVEN", "CURL"})
+    @ValueSource(strings = {"HUGGINGFACE", "APT", "MAVEN", "CURL", "PIP", "NPM"})
     void theSetupNamesOriginAndMirror(ClientSetup.Client client) {
         List<String> lines = ClientSetup.of(
                 client, settings("http.5010 = \"https://origin.test\""), Optional.empty(), Path.of("etc"));

@@ -60,6 +60,11 @@ public final class OriginAnswer implements AutoCloseable {
         return route;
     }
 
+    /** The redirects that led to this response, and then this response. */
+    public List<ResponseHead> responses() {
+        return chain;
+    }
+
     /** The HTTP status. */
     public int status() {
         return head.status();

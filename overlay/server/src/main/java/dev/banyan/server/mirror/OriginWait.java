@@ -1,0 +1,90 @@
+package dev.banyan.server.mirror;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+
+/** Waits for the origin of one port. Clients give up long before a silent origin times out, so a stored response can end the wait. Thread-safe. */
+final class OriginWait {
+    /** Below the 10 s of huggingface_hub and the 15 s of pip. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private static final Duration PATIENCE_IN_OUTAGE = Duration.ofSeconds(1);
+
+    /** An older failure says nothing about the origin's present state. */
+    private static final Duration FAILURE_VALID = Duration.ofMinutes(2);
+
+    /** A request to the origin. */
+    @FunctionalInterface
+    interface Call {
+        OriginAnswer send() throws OriginException;
+    }
+
+    private final Executor threads;
+
+    /** When a request last timed out, unless the origin has responded since. */
+    private volatile OptionalLong failedNanos = OptionalLong.empty();
+
+    OriginWait(Executor threads) {
+        this.threads = threads;
+    }
+
+    /** Returns the origin's response; empty if the copy was served instead. */
+    Optional<OriginAnswer> await(Call call, OutageCopy copy) throws IOException {
+        CompletableFuture<OriginAnswer> answer = new CompletableFuture<>();
+        try {
+            threads.execute(() -> run(call, answer));
+        } catch (RejectedExecutionException e) {
+            run(call, answer);
+        }
+        boolean isTaken = false;
+        try {
+            boolean isPrompt = answer.handle((response, failure) -> true)
+                    .completeOnTimeout(false, (isDown() ? PATIENCE_IN_OUTAGE : PATIENCE).toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+            if (!isPrompt && (isDown() ? copy.serve() : copy.serveFresh())) {
+                return Optional.empty();
+            }
+            isTaken = true;
+            return Optional.of(answer.join());
+        } catch (CompletionException e) {
+            throw OriginException.in(e).orElseThrow(() -> e);
+        } finally {
+            if (!isTaken) {
+                var unused = answer.thenAccept(late -> {
+                    late.close();
+                    copy.observe(late);
+                });
+            }
+        }
+    }
+
+    private boolean isDown() {
+        return failedNanos.stream().anyMatch(nanos -> System.nanoTime() - nanos < FAILURE_VALID.toNanos());
+    }
+
+    private void run(Call call, CompletableFuture<OriginAnswer> answer) {
+        long startNanos = System.nanoTime();
+        try {
+            OriginAnswer response = call.send();
+            failedNanos = OptionalLong.empty();
+            answer.complete(response);
+        } catch (OriginException e) {
+            // A prompt failure needs no shorter wait.
+            if (e.isTimeout() || (e.isOutage() && System.nanoTime() - startNanos > PATIENCE.toNanos())) {
+                failedNanos = OptionalLong.of(System.nanoTime());
+            }
+            answer.completeExceptionally(e);
+        } catch (RuntimeException | Error e) {
+            answer.completeExceptionally(e);
+        }
+    }
+}

@@ -1,0 +1,151 @@
+package dev.banyan.server.mirror;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.digest.Sha256;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class HttpMirrorSemanticsTest extends HttpMirrorFixture {
+    @Test
+    void servesClosedRangesOfTheCurrentVersionFromTheCache() throws Exception {
+        serve("/ranges", LARGE);
+        send("GET", "/ranges");
+
+        HttpResponse<String> part = send("GET", "/ranges", "Range", "bytes=3-70003");
+        assertThat(part.statusCode()).isEqualTo(206);
+        assertThat(part.body()).isEqualTo(LARGE.substring(3, 70_004));
+        assertThat(part.headers().firstValue("Content-Range")).contains("bytes 3-70003/100000");
+        assertThat(send("GET", "/ranges", "Range", "bytes=-3").body()).isEqualTo("789");
+        assertThat(send("GET", "/ranges", "Range", "bytes=99998-200000").body()).isEqualTo("89");
+        assertThat(send("GET", "/ranges", "Range", "bytes=1-2", "If-Range", TAG).body()).isEqualTo(LARGE);
+        assertThat(asked("/ranges")).containsOnlyOnce("GET");
+
+        serve("/ranges", LARGE.replace('1', 'x'));
+        HttpResponse<String> changed = send("GET", "/ranges", "Range", "bytes=1-2");
+        assertThat(changed.body()).isEqualTo("x2");
+        assertThat(changed.headers().firstValue(Blob.SOURCE)).isEmpty();
+    }
+
+    @Test
+    void aDigestUrlAndItsRangesNeedAnAuthorizedGet() throws Exception {
+        String path = "/" + Sha256.of(bytes(LARGE));
+        origin.answer("/repo" + path, exchange -> {
+            if (exchange.getRequestMethod().equals("HEAD") || exchange.getRequestHeaders().containsKey("X-JFrog-Art-Api")) {
+                origin.send(exchange, bytes(LARGE), TAG);
+            } else {
+                exchange.sendResponseHeaders(403, -1);
+            }
+        });
+
+        assertThat(send("GET", path, "X-JFrog-Art-Api", "key").headers().firstValue(Blob.SOURCE)).isPresent();
+        assertThat(send("GET", path).statusCode()).isEqualTo(403);
+        assertThat(send("GET", path, "Range", "bytes=1-90000").statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void sendsUnknownFieldsToTheConfiguredServerOnly() throws Exception {
+        List<Set<String>> received = new CopyOnWriteArrayList<>();
+        origin.answer("/repo/fields", exchange -> {
+            received.add(exchange.getRequestHeaders().keySet());
+            exchange.getResponseHeaders().set("Location", files.uri("/fields").toString());
+            exchange.sendResponseHeaders(302, -1);
+        });
+        files.answer("/fields", exchange -> {
+            received.add(exchange.getRequestHeaders().keySet());
+            exchange.sendResponseHeaders(404, -1);
+        });
+
+        raw("/fields", "localhost\r\nX-Key: k\r\nCookie: c\r\nX-HTTP-Method-Override: PUT\r\nConnection: hop\r\nHop: 1");
+
+        assertThat(received.get(0)).contains("X-key", "Via").doesNotContain("Cookie", "X-http-method-override", "Hop");
+        assertThat(received.get(1)).doesNotContain("X-key");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Age", "Expires", "X-HF-Warning", "X-Request-Id"})
+    void forwardsResponseFields(String name) throws Exception {
+        serve("/described", LARGE, name, "590");
+
+        assertThat(send("GET", "/described").headers().map())
+                .containsEntry(name, List.of("590"))
+                .containsEntry("Via", List.of("1.1 banyan"));
+    }
+
+    @Test
+    void requestsAGeneratedPageOnce() throws Exception {
+        origin.answer("/repo/generated", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(bytes("page"));
+        });
+
+        assertThat(send("GET", "/generated").body()).isEqualTo("page");
+        assertThat(asked("/generated")).hasSize(1);
+    }
+
+    @Test
+    void doesNotTakeAnUnlabelledFirstByteForTheFile() throws Exception {
+        origin.answer("/repo/unlabelled", exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(bytes(exchange.getRequestHeaders().containsKey("Range") ? "p" : "page"));
+        });
+
+        assertThat(send("GET", "/unlabelled").body()).isEqualTo("page");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'br, gzip', gzip", "gzip;q=0.5, gzip", "gzip;q=0.0, identity", "identity, identity"})
+    void negotiatesCompressionForUnsharedResponses(String accepted, String requested) throws Exception {
+        origin.answer("/repo/negotiated", exchange ->
+                origin.send(exchange, bytes(String.valueOf(exchange.getRequestHeaders().getFirst("Accept-Encoding"))), "W/" + TAG));
+
+        assertThat(send("GET", "/negotiated", "Accept-Encoding", accepted).body()).isEqualTo(requested);
+    }
+
+    @Test
+    void acceptsTheCharactersThatClientsDoNotEscape() throws IOException {
+        origin.answer("/repo/ä[1]", exchange -> origin.send(exchange, bytes(exchange.getRequestURI().getRawQuery()), TAG));
+
+        assertThat(raw("/ä[1]?q[]=a|b", "localhost")).endsWith("q[]=a%7Cb");
+        assertThat(raw("/..\\x", "localhost")).startsWith("HTTP/1.1 400");
+    }
+
+    @Test
+    void sharesAFileWhosePartsHaveNoTotal() throws Exception {
+        origin.answer("/repo/star", exchange -> {
+            if ("bytes=0-0".equals(exchange.getRequestHeaders().getFirst("Range"))) {
+                exchange.getResponseHeaders().set("ETag", TAG);
+                exchange.getResponseHeaders().set("Content-Range", "bytes 0-0/*");
+                exchange.sendResponseHeaders(206, 1);
+                exchange.getResponseBody().write('0');
+            } else {
+                origin.send(exchange, bytes(LARGE), TAG);
+            }
+        });
+
+        HttpResponse<String> response = send("GET", "/star");
+        assertThat(response.body()).isEqualTo(LARGE);
+        assertThat(response.headers().firstValue(Blob.SOURCE)).isPresent();
+    }
+
+    @Test
+    void downloadsFromTheServerThatARedirectorChose() throws Exception {
+        AtomicInteger turn = new AtomicInteger();
+        files.otherwise(exchange -> files.send(exchange, bytes(LARGE), TAG));
+        origin.answer("/repo/redirector", exchange -> {
+            exchange.getResponseHeaders().set("Location", files.uri("/" + turn.incrementAndGet()).toString());
+            exchange.sendResponseHeaders(302, -1);
+        });
+
+        assertThat(send("GET", "/redirector").body()).isEqualTo(LARGE);
+        assertThat(files.requests()).containsOnlyOnce("GET /1");
+    }
+}
