@@ -1,6 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.fetch.cache.CacheMigration;
@@ -9,6 +8,8 @@ import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.fetch.origin.Retries;
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -81,6 +82,12 @@ public final class FetchResources implements AutoCloseable {
     /** Sets the certificates of mirrored registries, for new connections. */
     public void useRegistryTls(TlsFiles.Source source) {
         registryTls = source;
+    }
+
+    /** Returns whether the node may authenticate to this server with a certificate. Blocking. */
+    public boolean hasClientCertificate(HttpUrl server) {
+        return !settings.tls().of(server).and(registryTls.of(server)).clients().isEmpty()
+                || (server.isSecure() && !System.getProperty("javax.net.ssl.keyStore", "").isEmpty());
     }
 
     public OriginSettings settings() {

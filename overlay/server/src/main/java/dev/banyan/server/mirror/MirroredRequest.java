@@ -10,7 +10,6 @@ import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
-import dev.banyan.overlay.fetch.origin.core.Representation;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
 import java.io.BufferedInputStream;
@@ -18,12 +17,15 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,7 +38,10 @@ final class MirroredRequest {
     private static final Logger LOG = LoggerFactory.getLogger(MirroredRequest.class);
 
     /** Smaller files are not worth a transfer in the group. */
-    private static final long SHARED_BYTES_MIN = 64 * 1024;
+    private static final int SHARED_BYTES_MIN = 64 * 1024;
+
+    /** The group supplies content of unknown length only when it is complete, but clients wait as little as 10 s for the header. */
+    private static final Duration UNSIZED_WAIT = Duration.ofSeconds(5);
 
     /** A resumed download. Other ranges start no download, so that reading a file's index does not download the whole file. */
     private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
@@ -151,45 +156,58 @@ final class MirroredRequest {
             relay(probe, probe.body());
         } else if (probe.status() == Status.OK || probe.status() == Status.PARTIAL_CONTENT) {
             copy.ifPresent(known -> known.observe(probe));
-            Representation offered = describe(probe);
-            ResponseHead head = MirroredHeaders.ofResponse(probe).withStatus(Status.OK);
-            if (exchange.isHead()) {
-                response.send(head, offered.length().orElse(HttpExchange.UNKNOWN_LENGTH), InputStream.nullInputStream());
-            } else if (offered.cacheKey().isPresent() && offered.length().orElse(0) >= SHARED_BYTES_MIN) {
-                probe.close();
-                serveShared(probe, head, offered);
-            } else if (probe.status() == Status.OK && !isSmallerCompressed(head, offered)) {
-                InputStream body = new BufferedInputStream(probe.body());
-                // A single byte may be the requested range, sent without saying so.
-                if (MirroredResponse.peek(body, 2) != 1) {
-                    relay(probe, body);
-                }
+            onOffer(probe, origin.offered(request, probe));
+        }
+    }
+
+    private static ResponseHead headOfWhole(OriginAnswer probe) {
+        return MirroredHeaders.ofResponse(probe).withStatus(Status.OK);
+    }
+
+    private void onOffer(OriginAnswer probe, OriginContent offered) throws IOException {
+        if (exchange.isHead()) {
+            response.send(
+                    headOfWhole(probe), offered.representation().length().orElse(HttpExchange.UNKNOWN_LENGTH), InputStream.nullInputStream());
+        } else if (offered.cacheKey().isPresent() && offered.bytes() >= SHARED_BYTES_MIN) {
+            probe.close();
+            serveShared(probe, offered, offered.cacheKey().orElseThrow());
+        } else if (probe.status() == Status.OK && !isSmallerCompressed(probe, offered)) {
+            InputStream body = new BufferedInputStream(probe.body());
+            Optional<String> unsized = offered.representation().unsizedKey();
+            if (unsized.isPresent() && MirroredResponse.peek(body, SHARED_BYTES_MIN) == SHARED_BYTES_MIN) {
+                serveShared(probe, offered, unsized.get());
+            }
+            // A single byte may be the requested range, sent without saying so.
+            if (!exchange.isCommitted() && MirroredResponse.peek(body, 2) != 1) {
+                relay(probe, body);
             }
         }
     }
 
-    private boolean isSmallerCompressed(ResponseHead head, Representation offered) {
+    private boolean isSmallerCompressed(OriginAnswer probe, OriginContent offered) {
         return rangeOrEncoding().containsKey("Accept-Encoding")
-                && head.elements("Vary").contains("accept-encoding")
-                && offered.length().orElse(0) >= SHARED_BYTES_MIN;
+                && headOfWhole(probe).elements("Vary").contains("accept-encoding")
+                && offered.bytes() >= SHARED_BYTES_MIN;
     }
 
-    private Representation describe(OriginAnswer probe) {
-        return origin.describe(request, probe);
-    }
-
-    private void serveShared(OriginAnswer probe, ResponseHead head, Representation offered) throws IOException {
-        String key = offered.cacheKey().orElseThrow();
-        long bytes = offered.length().orElseThrow();
+    private boolean isWorthFetching(ResponseHead head, OriginContent offered, String key) {
+        long bytes = offered.representation().length().orElse(Long.MAX_VALUE);
         ByteRange range = response.range(head, bytes).orElse(new ByteRange(0, bytes));
+        return range.isSatisfiable() && (readsToEnd() || range.bytes() == bytes || new CacheEntries(mirror.group().get()).holds(key));
+    }
+
+    private void serveShared(OriginAnswer probe, OriginContent offered, String key) throws IOException {
+        ResponseHead head = headOfWhole(probe);
         try {
-            boolean mayDownload = readsToEnd() || range.bytes() == bytes;
-            if (!range.isSatisfiable() || !(mayDownload || new CacheEntries(mirror.group().get()).holds(key))) {
+            if (!isWorthFetching(head, offered, key)) {
                 return;
             }
             FetchedContent content = fetch(offered);
+            // Content of unknown length comes from its cache entry or not at all.
+            boolean isOffered = offered.bytes() == OriginContent.UNKNOWN || FetchResult.matches(content, offered.representation());
+            long from = response.range(head, content.bytes()).map(ByteRange::from).orElse(0L);
             // A client would time out while it waits for an offset that is ahead of the download.
-            if (content.bypassReason().isEmpty() && FetchResult.matches(content, offered) && range.from() <= content.available()) {
+            if (content.bypassReason().isEmpty() && isOffered && from <= content.available()) {
                 copy.ifPresent(known -> known.keepShared(probe, key));
                 response.send(head, content, 0);
             }
@@ -204,17 +222,17 @@ final class MirroredRequest {
         }
     }
 
-    private FetchedContent fetch(Representation offered) throws IOException, ExecutionException, InterruptedException {
-        CompletableFuture<FetchedContent> content = mirror.group()
-                .get()
-.fetchAuthorized(new OriginContent(request, offered))
-                .toCompletableFuture();
-        CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
-                .get();
+    private FetchedContent fetch(OriginContent offered) throws IOException, ExecutionException, InterruptedException {
+        CompletableFuture<FetchedContent> content = mirror.group().get().fetchAuthorized(offered).toCompletableFuture();
+        try {
+            CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
+                    .get(offered.bytes() == OriginContent.UNKNOWN ? UNSIZED_WAIT.toNanos() : Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw new IOException("its length is unknown, and its shared download is not complete yet", e);
+        }
         if (!content.isDone()) {
             throw new IOException("the client has disconnected");
         }
         return content.get();
     }
-
-    }
+}

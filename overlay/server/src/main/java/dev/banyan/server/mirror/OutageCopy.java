@@ -37,7 +37,8 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     /** Returns empty if the request may have credentials: any query or unknown header field can be one. */
     static Optional<OutageCopy> of(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
         boolean isAnonymous = request.url().query().isEmpty()
-                && request.headers().keySet().stream().allMatch("Accept"::equalsIgnoreCase);
+                && request.headers().keySet().stream().allMatch("Accept"::equalsIgnoreCase)
+                && !mirror.resources().hasClientCertificate(request.url());
         return isAnonymous && mirror.resources().store().isPresent()
                 ? Optional.of(new OutageCopy(request, response, mirror))
                 : Optional.empty();
@@ -68,7 +69,9 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     }
 
     private Freshness freshness(OriginAnswer answer, long now) {
-        return Freshness.of(answer.responses(), now);
+        // The requested server is known to have none.
+        boolean hasCertificate = answer.responses().stream().skip(1).map(ResponseHead::url).anyMatch(mirror.resources()::hasClientCertificate);
+        return hasCertificate ? Freshness.UNUSABLE : Freshness.of(answer.responses(), now);
     }
 
     /** Stores a successful response whose whole body the group has under this key. */

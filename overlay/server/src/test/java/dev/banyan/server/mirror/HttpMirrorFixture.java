@@ -34,18 +34,20 @@ abstract class HttpMirrorFixture {
     static int port;
     static WebServer files;
     static int filesPort;
+    static Path certificates;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         origin = new WebServer();
         port = FreePorts.next();
         files = new WebServer();
+        certificates = directory.resolve("certificates");
         filesPort = FreePorts.next();
         Path config = Files.writeString(
                 directory.resolve("a.conf"), """
                 banyan { name = a, light = on, state-directory = "%s", mirror.http { "%d" = "%s", "%d" = "%s" } }
                 """.formatted(directory.resolve("a"), port, origin.uri("/repo/"), filesPort, files.uri("")));
-        node = StandaloneNode.start(NodeConfig.load(config, List.of()));
+        node = StandaloneNode.start(NodeConfig.load(config, List.of("banyan.origin.certificates-directory=\"" + certificates + "\"")));
     }
 
     @AfterAll

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -76,6 +77,19 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
         serve(path, "new");
         send("HEAD", path);
 
+        assertThat(statusInOutage()).isEqualTo(503);
+    }
+
+    @Test
+    void aClientCertificateOfTheNodeIsACredential() throws Exception {
+        Files.createFile(Files.createDirectories(certificates.resolve(files.uri("").getAuthority())).resolve("a.cert"));
+        files.file(path, bytes("secret"), TAG);
+        origin.answer("/repo" + path, exchange -> {
+            exchange.getResponseHeaders().set("Location", files.uri(path).toString());
+            exchange.sendResponseHeaders(301, -1);
+        });
+
+        assertThat(send("GET", path).body()).isEqualTo("secret");
         assertThat(statusInOutage()).isEqualTo(503);
     }
 

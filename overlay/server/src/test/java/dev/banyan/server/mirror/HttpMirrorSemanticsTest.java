@@ -148,4 +148,19 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
         assertThat(send("GET", "/redirector").body()).isEqualTo(LARGE);
         assertThat(files.requests()).containsOnlyOnce("GET /1");
     }
+
+    @Test
+    void sharesAFileOfUnknownLength() throws Exception {
+        origin.answer("/repo/unsized", exchange -> {
+            exchange.getResponseHeaders().set("ETag", TAG);
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(bytes(LARGE));
+        });
+        assertThat(send("GET", "/unsized").body()).isEqualTo(LARGE);
+
+        HttpResponse<String> response = send("GET", "/unsized");
+        assertThat(response.body()).isEqualTo(LARGE);
+        assertThat(response.headers().firstValue(Blob.SOURCE)).isPresent();
+        assertThat(asked("/unsized")).containsOnlyOnce("GET");
+    }
 }
