@@ -61,6 +61,11 @@ public final class OriginAnswer implements AutoCloseable {
         return route;
     }
 
+    /** The redirects that led to this response, and then this response. */
+    public List<ResponseHead> responses() {
+        return chain;
+    }
+
     /** The server that sent this response, if the request was redirected. */
     Optional<OriginContent.Target> targetOf(OriginRequest request) {
         return head.url().equals(request.url())
