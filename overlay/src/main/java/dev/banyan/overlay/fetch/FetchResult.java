@@ -151,7 +151,7 @@ public final class FetchResult implements FetchedContent {
 
     /** Returns whether the content is provably the described version. From then on, no other version replaces it. */
     public static boolean matches(FetchedContent content, Representation described) {
-        return described.unsizedKey().or(described::version).map(Sha256::hex).equals(Optional.of(content.version()));
+        return described.version().map(Sha256::hex).equals(Optional.of(content.version()));
     }
 
     private static String identityOf(Representation found) {

@@ -103,4 +103,16 @@ class OriginTlsTest {
             assertThat(status(origin, "files.test")).isEqualTo(204);
         }
     }
+
+    @Test
+    void theCertificateIsCheckedThroughASocksProxy() throws Exception {
+        Path file = Files.writeString(directory.resolve("ca.pem"), authority.getCertificatePEM());
+        try (SocksProxy proxy = new SocksProxy(server.getAddress().getPort(), "");
+                Origin origin = origin(
+                        "", Map.of("SSL_CERT_FILE", file.toString(), "https_proxy", "socks5://" + proxy.authority()))) {
+            assertThat(status(origin, "files.test")).isEqualTo(204);
+            assertThatThrownBy(() -> status(origin, "other.test")).hasMessageContaining("not valid for that name");
+            assertThat(proxy.hosts).containsExactly("files.test", "other.test");
+        }
+    }
 }
