@@ -61,6 +61,7 @@ import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
 import org.apache.hc.core5.http.io.HttpClientConnection;
 import org.apache.hc.core5.http.io.HttpResponseInformationCallback;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.protocol.HttpContext;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.URIAuthority;
@@ -159,7 +160,20 @@ final class ApacheTransport implements HttpTransport {
     @Override
     public Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
             throws OriginException {
-        HttpUriRequestBase request = new HttpUriRequestBase(method, URI.create("/"));
+        return execute(new HttpUriRequestBase(method, URI.create("/")), url, headers, route, timeout);
+    }
+
+    @Override
+    public Response post(HttpUrl url, Map<String, String> headers, byte[] body, Routes.Route route, Duration timeout)
+            throws OriginException {
+        HttpUriRequestBase request = new HttpUriRequestBase("POST", URI.create("/"));
+        request.setEntity(new ByteArrayEntity(body, null));
+        return execute(request, url, headers, route, timeout);
+    }
+
+    private Response execute(
+            HttpUriRequestBase request, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
+            throws OriginException {
         request.setScheme(url.scheme());
         request.setAuthority(new URIAuthority(url.bareHost(), url.authority().equals(url.host()) ? -1 : url.port()));
         request.setPath(url.target());

@@ -41,6 +41,12 @@ public interface HttpTransport extends AutoCloseable {
     Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
             throws OriginException;
 
+    /** Like {@link #send}, with a body. The request must be idempotent, because it is repeated on a stale connection. */
+    default Response post(HttpUrl url, Map<String, String> headers, byte[] body, Routes.Route route, Duration timeout)
+            throws OriginException {
+        throw new UnsupportedOperationException("this transport sends no request bodies");
+    }
+
     @Override
     void close();
 }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.apache.hc.client5.http.ClientProtocolException;
 import org.apache.hc.core5.http.HttpStatus;
 import org.apache.hc.core5.http.NoHttpResponseException;
@@ -359,6 +360,20 @@ public final class Origin implements AutoCloseable {
     public OriginAnswer send(OriginRequest request, String method, Map<String, String> extra) throws OriginException {
         return new RedirectChain(transport, routes, request, logins, timeout)
                 .follow(method, extra, routes.toRequested(request.url()));
+    }
+
+    /** Like {@link #send} with HEAD, but returns a redirect that already has what the caller needs. */
+    public OriginAnswer headUntil(OriginRequest request, Map<String, String> extra, Predicate<ResponseHead> suffices)
+            throws OriginException {
+        return new RedirectChain(transport, routes, request, logins, timeout)
+                .stoppingAt(suffices)
+                .follow("HEAD", extra, routes.toRequested(request.url()));
+    }
+
+    /** Like {@link #send}, for a POST that only reads. */
+    public OriginAnswer post(OriginRequest request, Map<String, String> extra, byte[] body) throws OriginException {
+        return new RedirectChain(transport, routes, request, logins, timeout)
+                .post(body, extra, routes.toRequested(request.url()));
     }
 
     /** Closes all connections; requests in progress fail. */

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +23,7 @@ final class RedirectChain {
 
     private static final int REDIRECTS_MAX = 10;
     private static final Set<Integer> REDIRECTS = Set.of(301, 302, 303, 307, 308);
+    private static final Set<Integer> KEEPING_METHOD = Set.of(307, 308);
     private static final String AUTHORIZATION = "Authorization";
     /** They hold no secret, and the final server needs them to choose the response. */
     private static final List<String> FORWARDED = List.of("Accept", "Range", "If-Range", "User-Agent");
@@ -35,6 +37,10 @@ final class RedirectChain {
     private final Function<String, Optional<String>> logins;
     private final Duration timeout;
     private final CookieJar cookies = new CookieJar();
+    private Predicate<ResponseHead> isFinal = response -> false;
+
+    /** Makes the next request a POST. */
+    private Optional<byte[]> body = Optional.empty();
 
     /**
      * Prepares a chain.
@@ -53,6 +59,18 @@ final class RedirectChain {
         this.request = request;
         this.logins = logins;
         this.timeout = timeout;
+    }
+
+    /** Makes {@link #follow} return a matching redirect. */
+    RedirectChain stoppingAt(Predicate<ResponseHead> redirect) {
+        isFinal = redirect;
+        return this;
+    }
+
+    /** Like {@link #follow} with POST. Redirects other than 307 and 308 continue with GET. */
+    OriginAnswer post(byte[] content, Map<String, String> extra, Routes.Route first) throws OriginException {
+        body = Optional.of(content);
+        return follow("GET", extra, first);
     }
 
     /**
@@ -80,10 +98,11 @@ final class RedirectChain {
                 requested = answer.head();
             }
             Optional<String> location = answer.header("Location");
-            if (!REDIRECTS.contains(answer.status()) || location.isEmpty()) {
+            if (!REDIRECTS.contains(answer.status()) || location.isEmpty() || isFinal.test(answer.head())) {
                 return answer.after(responses, requested);
             }
             answer.close();
+            body = KEEPING_METHOD.contains(answer.status()) ? body : Optional.empty();
             cookies.store(url, answer.headers("Set-Cookie"));
             url = next(url, location.get());
         }
@@ -131,7 +150,9 @@ final class RedirectChain {
         headers.put("Accept-Encoding", "identity");
         headers.putAll(ofClient);
         headers.putAll(extra);
-        HttpTransport.Response response = transport.send(method, url, headers, route, timeout);
+        HttpTransport.Response response = body.isPresent()
+                ? transport.post(url, headers, body.get(), route, timeout)
+                : transport.send(method, url, headers, route, timeout);
         ResponseHead head = new ResponseHead(url, response.status(), response.headers(), ofClient);
         return new OriginAnswer(headers.containsKey("Range") ? head.toRangeRequest() : head, route, response.body());
     }
