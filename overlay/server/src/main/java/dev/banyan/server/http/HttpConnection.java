@@ -5,6 +5,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.SimpleChannelInboundHandler;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
@@ -37,7 +38,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final ConnectionLimit connections;
     private final ThreadPoolExecutor workers;
     private final HttpHandler handler;
-    private final Queue<HttpRequest> pipelined = new ArrayDeque<>();
+    private final RequestBodies bodies;
+    private final Queue<HttpExchange> pipelined = new ArrayDeque<>();
 
     /** The request whose end has not arrived yet. */
     private @Nullable HttpRequest incoming;
@@ -53,12 +55,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             HttpLimits limits,
             ConnectionLimit connections,
             ThreadPoolExecutor workers,
-            HttpHandler handler) {
+            HttpHandler handler,
+            RequestBodies bodies) {
         this.channel = channel;
         this.limits = limits;
         this.connections = connections;
         this.workers = workers;
         this.handler = handler;
+        this.bodies = bodies;
     }
 
     /** Sets up the pipeline of an accepted connection. */
@@ -67,8 +71,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             HttpLimits limits,
             ConnectionLimit connections,
             ThreadPoolExecutor workers,
-            HttpHandler handler) {
-        HttpConnection connection = new HttpConnection(channel, limits, connections, workers, handler);
+            HttpHandler handler,
+            RequestBodies bodies) {
+        HttpConnection connection = new HttpConnection(channel, limits, connections, workers, handler, bodies);
         HttpDecoderConfig sizes = new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.headerBytesMax())
                 .setMaxHeaderSize(limits.headerBytesMax());
@@ -109,6 +114,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (task != null) {
             workers.remove(task);
         }
+        bodies.close();
         connections.closed(channel);
     }
 
@@ -125,6 +131,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         if (message instanceof HttpRequest request) {
             incoming = request;
         }
+        if (message instanceof HttpContent part) {
+            bodies.append(part.content());
+        }
         HttpRequest request = incoming;
         boolean isMalformed = message.decoderResult().isFailure();
         if (request == null || !(isMalformed || message instanceof LastHttpContent)) {
@@ -132,22 +141,22 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         incoming = null;
         request.setDecoderResult(message.decoderResult());
+        HttpExchange exchange = new HttpExchange(channel, request, bodies.take(), limits.writeTimeout());
         if (task == null) {
-            dispatch(request);
+            dispatch(exchange);
         } else if (pipelined.size() < PIPELINED_MAX) {
-            pipelined.add(request);
+            pipelined.add(exchange);
         } else {
             channel.close();
         }
     }
 
-    private void dispatch(HttpRequest request) {
+    private void dispatch(HttpExchange exchange) {
         if (!channel.isActive()) {
             return;
         }
         cancelDeadline();
         connections.busy(channel);
-        HttpExchange exchange = new HttpExchange(channel, request, limits.writeTimeout());
         Runnable next = () -> run(exchange);
         task = next;
         workers.execute(next);
@@ -175,6 +184,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private void end(HttpExchange exchange, boolean isComplete) {
         try {
             channel.eventLoop().execute(() -> {
+                exchange.requestBody().ifPresent(body -> bodies.release(body.length));
                 exchange.end(isComplete);
                 awaitNextRequest();
             });
@@ -185,7 +195,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void awaitNextRequest() {
         task = null;
-        HttpRequest next = pipelined.poll();
+        HttpExchange next = pipelined.poll();
         if (next != null) {
             dispatch(next);
         } else if (channel.isActive()) {

@@ -37,11 +37,15 @@ public final class HttpExchange {
     /** The length of a body that is not known in advance. */
     public static final long UNKNOWN_LENGTH = -1;
 
+    /** The size limit of a request body. */
+    public static final int BODY_BYTES_MAX = 4 << 20;
+
     /** Clients send these characters as they are, but {@link URI} rejects or misreads them. It accepts brackets in a query. */
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
     private final Channel channel;
     private final HttpRequest request;
+    private final Optional<byte[]> requestBody;
     private final Duration writeTimeout;
     private final HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
@@ -54,9 +58,10 @@ public final class HttpExchange {
     private boolean endsWithConnection;
     private long remainingBytes;
 
-    HttpExchange(Channel channel, HttpRequest request, Duration writeTimeout) {
+    HttpExchange(Channel channel, HttpRequest request, Optional<byte[]> requestBody, Duration writeTimeout) {
         this.channel = channel;
         this.request = request;
+        this.requestBody = requestBody;
         this.writeTimeout = writeTimeout;
         this.keepAlive = HttpUtil.isKeepAlive(request) && isHttp11();
         channel.closeFuture().addListener(onClose);
@@ -85,6 +90,11 @@ public final class HttpExchange {
     /** All request header fields with this name, in order. */
     public List<String> headers(String name) {
         return request.headers().getAll(name);
+    }
+
+    /** The body of the request; empty if it exceeded {@link #BODY_BYTES_MAX}, or the room that other requests left. */
+    public Optional<byte[]> requestBody() {
+        return requestBody;
     }
 
     /** The names of the request's header fields. */

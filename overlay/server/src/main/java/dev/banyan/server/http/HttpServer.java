@@ -16,6 +16,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
@@ -28,6 +29,7 @@ public final class HttpServer implements AutoCloseable {
     private static final int SHUTDOWN_SECONDS = 5;
 
     private final HttpLimits limits;
+    private final Semaphore bodyBytes = new Semaphore(RequestBodies.TOTAL_BYTES_MAX);
     private final EventLoopGroup loop;
     private final ThreadPoolExecutor workers;
     private final ConnectionLimit connections;
@@ -67,7 +69,7 @@ public final class HttpServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channels.add(channel);
-                        HttpConnection.install(channel, limits, connections, workers, handler);
+                        HttpConnection.install(channel, limits, connections, workers, handler, new RequestBodies(bodyBytes));
                     }
                 })
                 .bind(address)

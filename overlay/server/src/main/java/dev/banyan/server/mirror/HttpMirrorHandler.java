@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,10 +22,13 @@ record HttpMirrorHandler(MirroredOrigin mirrored, MirrorLinks links, FetchResour
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);
 
+    private static final Pattern NPM_AUDIT =
+            Pattern.compile("[\\w./@-]*/-/npm/v1/security/(advisories/bulk|audits(/quick)?)");
+
     @Override
     public void handle(HttpExchange exchange) throws IOException {
         Optional<URI> uri = mirrored.resolve(exchange.uri());
-        if (!exchange.method().equals("GET") && !exchange.isHead()) {
+        if (!onlyReads(exchange)) {
             exchange.responseHeaders().set("Allow", "GET, HEAD");
             reject(exchange, Status.METHOD_NOT_ALLOWED, "the mirror is read-only; send this request to the origin");
         } else if (!MirrorHandler.isAddressedAsLoopback(exchange)) {
@@ -36,9 +40,21 @@ record HttpMirrorHandler(MirroredOrigin mirrored, MirrorLinks links, FetchResour
                     "request loop: use the origin's URL in banyan.mirror.http and with 'banyan get'");
         } else if (uri.isEmpty()) {
             reject(exchange, Status.BAD_REQUEST, "the request target must be a path without '..' segments");
+        } else if (exchange.requestBody().isEmpty()) {
+            reject(
+                    exchange,
+                    Status.CONTENT_TOO_LARGE,
+                    "the request body exceeds " + HttpExchange.BODY_BYTES_MAX + " bytes or the mirror's free buffers; send it to the origin");
         } else {
             serve(exchange, uri.get());
         }
+    }
+
+    private static boolean onlyReads(HttpExchange exchange) {
+        String path = exchange.uri().getRawPath();
+        return exchange.method().equals("POST")
+                ? HubListing.isQueryAt(path) || NPM_AUDIT.matcher(path).matches()
+                : exchange.method().equals("GET") || exchange.isHead();
     }
 
     private void serve(HttpExchange exchange, URI uri) throws IOException {

@@ -11,6 +11,8 @@ import java.util.regex.Pattern;
 /** A file listing of the Hugging Face Hub. For an entry with a Xet hash, clients would download from Xet storage and bypass the mirror. */
 final class HubListing {
     private static final Pattern PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
+    private static final Pattern PATHS_INFO = Pattern.compile(
+            "/api/((models|datasets|spaces|kernels)(/[\\w.-]+){1,2}/paths-info/[^/]+|buckets(/[\\w.-]+){2}/paths-info)");
     private static final ObjectMapper JSON = JsonMapper.builder().build();
 
     /** Listings are paginated, so this is far more than a page. */
@@ -19,7 +21,13 @@ final class HubListing {
     private HubListing() {}
 
     static boolean isAt(String path) {
-        return PATH.matcher(path).lookingAt();
+        // Buckets have no storage but Xet.
+        return PATH.matcher(path).lookingAt() || (isQueryAt(path) && !path.startsWith("/api/buckets/"));
+    }
+
+    /** Returns whether a POST to this percent-encoded path only lists files. */
+    static boolean isQueryAt(String path) {
+        return PATHS_INFO.matcher(path).matches();
     }
 
     /** @throws IOException if the body is incomplete, too large or not JSON */

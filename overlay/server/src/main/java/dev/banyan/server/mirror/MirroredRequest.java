@@ -65,7 +65,7 @@ final class MirroredRequest {
         this.origin = mirror.resources().origin();
         this.request = new OriginRequest(HttpUrl.of(uri), MirroredHeaders.selectors(exchange), Optional.empty());
         this.response = new MirroredResponse(exchange, mirror.links(), PackageIndex.requestedBy(exchange, request.url()));
-        this.copy = OutageCopy.of(request, response, mirror);
+        this.copy = exchange.method().equals("POST") ? Optional.empty() : OutageCopy.of(request, response, mirror);
     }
 
     @FunctionalInterface
@@ -99,7 +99,7 @@ final class MirroredRequest {
 
     /** A short range costs the origin no more than a probe. An index is much smaller when it is relayed with compression. */
     private boolean isWorthProbing() {
-        if (exchange.isHead() || response.index().isPresent()) {
+        if (!exchange.method().equals("GET") || response.index().isPresent()) {
             return false;
         }
         return readsToEnd()
@@ -123,7 +123,7 @@ final class MirroredRequest {
         extra.putAll(fields);
         extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Via")));
         extra.merge("Via", MirroredHeaders.VIA, (earlier, own) -> earlier + ", " + own);
-        OriginWait.Call call = () -> origin.send(request, method, extra);
+        OriginWait.Call call = () -> call(method, extra);
         Optional<OriginAnswer> received = copy.isPresent() ? mirror.originWait().await(call, copy.get()) : Optional.of(call.send());
         if (received.isPresent()) {
             try (OriginAnswer answer = received.get()) {
@@ -132,7 +132,22 @@ final class MirroredRequest {
         }
     }
 
+    private OriginAnswer call(String method, Map<String, String> extra) throws OriginException {
+        if (method.equals("POST")) {
+            extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Content-Type", "Content-Encoding")));
+            return origin.post(request, extra, exchange.requestBody().orElseThrow());
+        }
+        return method.equals("HEAD") && HubRedirect.sufficesFor(exchange)
+                ? origin.headUntil(request, extra, HubRedirect::describesFile)
+                : origin.send(request, method, extra);
+    }
+
     private void onResponse(OriginAnswer answer) throws IOException {
+        if (exchange.isHead() && HubRedirect.describesFile(answer.responses().get(answer.responses().size() - 1))) {
+            copy.ifPresent(known -> known.observeLinked(answer));
+            HubRedirect.send(answer, response);
+            return;
+        }
         // Signed URLs are often valid for GET only.
         if (exchange.isHead() && answer.status() == Status.FORBIDDEN) {
             send("GET", FIRST_BYTE, this::onProbe);

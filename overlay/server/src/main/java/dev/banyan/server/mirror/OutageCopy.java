@@ -68,6 +68,16 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         }
     }
 
+    /** Like {@link #observe}, for a {@link HubRedirect} that was not followed. */
+    void observeLinked(OriginAnswer redirect) {
+        if (mirror.stored()
+                .local(request)
+                .filter(known -> !redirect.headers("X-Linked-Etag").equals(known.fields().get("X-Linked-Etag")))
+                .isPresent()) {
+            observe(redirect);
+        }
+    }
+
     private Freshness freshness(OriginAnswer answer, long now) {
         // The requested server is known to have none.
         boolean hasCertificate = answer.responses().stream().skip(1).map(ResponseHead::url).anyMatch(mirror.resources()::hasClientCertificate);

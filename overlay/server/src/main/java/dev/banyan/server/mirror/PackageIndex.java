@@ -41,7 +41,7 @@ enum PackageIndex {
     static Optional<PackageIndex> requestedBy(HttpExchange exchange, HttpUrl url) {
         String accept = String.join(",", exchange.headers("Accept"));
         String agent = exchange.header("User-Agent").orElse("");
-        if (HubListing.isAt(exchange.uri().getPath())) {
+        if (HubListing.isAt(exchange.uri().getRawPath())) {
             return Optional.of(HUB);
         }
         if (accept.contains("application/vnd.pypi.simple.")

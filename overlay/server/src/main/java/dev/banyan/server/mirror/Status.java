@@ -15,6 +15,7 @@ final class Status {
     static final int METHOD_NOT_ALLOWED = 405;
     static final int GONE = 410;
     static final int PRECONDITION_FAILED = 412;
+    static final int CONTENT_TOO_LARGE = 413;
     static final int RANGE_NOT_SATISFIABLE = 416;
     static final int TOO_MANY_REQUESTS = 429;
     static final int NOT_IMPLEMENTED = 501;

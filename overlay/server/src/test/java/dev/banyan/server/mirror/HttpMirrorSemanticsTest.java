@@ -3,9 +3,13 @@ package dev.banyan.server.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -162,5 +166,60 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
         assertThat(response.body()).isEqualTo(LARGE);
         assertThat(response.headers().firstValue(Blob.SOURCE)).isPresent();
         assertThat(asked("/unsized")).containsOnlyOnce("GET");
+    }
+
+    private static HttpResponse<String> post(String path, String body) throws Exception {
+        return CLIENT.send(
+                HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(body))
+                        .build(),
+                HttpResponse.BodyHandlers.ofString());
+    }
+
+    @Test
+    void relaysThePathsInfoOfARenamedRepositoryWithoutXetHashes() throws Exception {
+        origin.answer("/repo/api/models/a/old/paths-info/refs/pr/1", exchange -> {
+            exchange.getResponseHeaders().set("Location", "/repo/echo");
+            exchange.sendResponseHeaders(307, -1);
+        });
+        origin.answer("/repo/echo", exchange -> {
+            exchange.getResponseHeaders().put("Content-Type", exchange.getRequestHeaders().get("Content-Type"));
+            origin.send(exchange, exchange.getRequestBody().readAllBytes(), TAG);
+        });
+
+        assertThat(post("/api/models/a/old/paths-info/refs%2Fpr%2F1", "[{\"xetHash\":1}]").body()).isEqualTo("[{}]");
+        assertThat(asked("/echo")).containsExactly("POST");
+        assertThat(post("/api/models/a/b/commit/main", "").statusCode()).isEqualTo(405);
+        assertThat(post("/api/models/a/b/commit/paths-info/main", "").statusCode()).isEqualTo(405);
+    }
+
+    @Test
+    void relaysAuditsUpToTheSizeLimitAndNeverFromTheCache() throws Exception {
+        String path = "/-/npm/v1/security/advisories/bulk";
+        origin.answer("/repo" + path, exchange -> origin.send(exchange, bytes(Sha256.of(exchange.getRequestBody().readAllBytes())), TAG));
+        String body = "x".repeat(HttpExchange.BODY_BYTES_MAX);
+
+        assertThat(post(path, body + "x").statusCode()).isEqualTo(413);
+        // Together they exceed the server's buffers.
+        for (int i = 0; i < 5; i++) {
+            assertThat(post(path, body).body()).isEqualTo(Sha256.of(bytes(body)));
+        }
+        fail(path, 503);
+        assertThat(post(path, "").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void theHeadOfAHubClientDoesNotWaitForTheCdn() throws Exception {
+        origin.answer("/repo/linked", exchange -> {
+            Map.of("Location", "/repo/cdn", "X-Repo-Commit", "c", "X-Linked-Etag", TAG, "X-Linked-Size", "7")
+                    .forEach(exchange.getResponseHeaders()::set);
+            exchange.sendResponseHeaders(302, -1);
+        });
+
+        HttpResponse<String> response = send("HEAD", "/linked", "User-Agent", "unknown/None; hf_hub/1.0");
+        assertThat(response.statusCode()).isEqualTo(200);
+        assertThat(response.headers().map()).containsEntry("Content-Length", List.of("7")).containsKey("X-Linked-Etag");
+        assertThat(asked("/cdn")).isEmpty();
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -125,7 +126,12 @@ class PackageManagersTest {
                  "versions":{"1.0.0":{"name":"@team/demo","version":"1.0.0","dist":{"tarball":"%s"}}}}
                 """.formatted(index.uri(file)));
 
-        Path first = run(nodes.setup(0, "npm") + "echo {} > package.json; npm install @team/demo");
+        index.answer("/repo/-/npm/v1/security/advisories/bulk", exchange -> {
+            assertThat(new GZIPInputStream(exchange.getRequestBody())).hasContent("{\"@team/demo\":[\"1.0.0\"]}");
+            index.send(exchange, bytes("{}"), TAG);
+        });
+
+        Path first = run(nodes.setup(0, "npm") + "echo {} > package.json; npm install @team/demo; npm audit");
         assertThat(first.resolve("package-lock.json")).content().doesNotContain("127.0.0.1");
         String install = "cp '" + first + "'/package*.json .; npm ci; cmp node_modules/@team/demo/payload ../payload";
         run(nodes.setup(1, "npm") + install);

@@ -1,0 +1,55 @@
+package dev.banyan.server.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import java.io.ByteArrayOutputStream;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
+
+/** Buffers the request bodies of one connection, within the budget of its server. On the event loop. */
+final class RequestBodies {
+    /** For all connections of a server. */
+    static final int TOTAL_BYTES_MAX = 16 << 20;
+
+    private final Semaphore budget;
+    private @Nullable ByteArrayOutputStream incoming = new ByteArrayOutputStream();
+    private int heldBytes;
+
+    RequestBodies(Semaphore budget) {
+        this.budget = budget;
+    }
+
+    void append(ByteBuf part) {
+        ByteArrayOutputStream body = incoming;
+        if (body == null) {
+            return;
+        }
+        int bytes = part.readableBytes();
+        if (body.size() + bytes <= HttpExchange.BODY_BYTES_MAX && budget.tryAcquire(bytes)) {
+            heldBytes += bytes;
+            body.writeBytes(ByteBufUtil.getBytes(part));
+        } else {
+            release(body.size());
+            incoming = null;
+        }
+    }
+
+    /** Ends the current body, which counts until it is released. Returns empty if it did not fit. */
+    Optional<byte[]> take() {
+        Optional<byte[]> body = Optional.ofNullable(incoming).map(ByteArrayOutputStream::toByteArray);
+        incoming = new ByteArrayOutputStream();
+        return body;
+    }
+
+    /** Has no effect after {@link #close}. */
+    void release(int bytes) {
+        int released = Math.min(bytes, heldBytes);
+        heldBytes -= released;
+        budget.release(released);
+    }
+
+    void close() {
+        release(heldBytes);
+    }
+}
