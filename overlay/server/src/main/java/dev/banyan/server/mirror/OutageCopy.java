@@ -64,7 +64,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
                         && !(isAllowed && known.isConfirmedBy(MirroredHeaders.ofResponse(answer))))
                 .orElse(!isAllowed);
         if (withdraws) {
-            mirror.stored().put(request, StoredResponse.tombstone(now), new byte[0]);
+            mirror.stored().withdraw(request, now);
         }
     }
 
@@ -154,7 +154,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         }
         StoredResponse stored = StoredResponse.parse(start);
         long now = System.currentTimeMillis();
-        if (!stored.freshness().isUsableAt(now)) {
+        if (!stored.freshness().isUsableAt(now) || mirror.stored().isWithdrawn(request, stored)) {
             return false;
         }
         ResponseHead head = stored.headAt(now);

@@ -21,6 +21,9 @@ final class StoredResponses {
     private static final Logger LOG = LoggerFactory.getLogger(StoredResponses.class);
     private static final String KEY_PREFIX = "response ";
 
+    /** No member requests such a key, so no transfer that this node relays can replace the entry. */
+    private static final String WITHDRAWAL_SUFFIX = " withdrawn";
+
     /** The cache's limit counts bytes, but the cost of eviction grows with the number of entries. */
     private static final int COUNT_MAX = 10_000;
 
@@ -47,8 +50,25 @@ final class StoredResponses {
 
     /** Returns this node's own entry. */
     Optional<StoredResponse> local(OriginRequest request) {
+        return read(request, keyOf(request));
+    }
+
+    /** Makes this node refuse all responses that were received earlier, also those of other members. */
+    void withdraw(OriginRequest request, long nowMillis) {
+        StoredResponse tombstone = StoredResponse.tombstone(nowMillis);
+        put(request, tombstone, new byte[0]);
+        write(request, keyOf(request) + WITHDRAWAL_SUFFIX, tombstone, new byte[0]);
+    }
+
+    boolean isWithdrawn(OriginRequest request, StoredResponse response) {
+        return read(request, keyOf(request) + WITHDRAWAL_SUFFIX)
+                .filter(withdrawal -> response.receivedMillis() < withdrawal.receivedMillis())
+                .isPresent();
+    }
+
+    private Optional<StoredResponse> read(OriginRequest request, String key) {
         try {
-            Optional<byte[]> start = new CacheEntries(group.get()).start(keyOf(request), StoredResponse.LINE_BYTES_MAX);
+            Optional<byte[]> start = new CacheEntries(group.get()).start(key, StoredResponse.LINE_BYTES_MAX);
             return start.isEmpty() ? Optional.empty() : Optional.of(StoredResponse.parse(start.get()));
         } catch (IOException | OverlayException e) {
             LOG.debug("cannot read the stored response of {}", request, e);
@@ -57,9 +77,13 @@ final class StoredResponses {
     }
 
     /** Replaces the entry, unless that is of a later response. */
-    synchronized void put(OriginRequest request, StoredResponse response, byte[] body) {
+    void put(OriginRequest request, StoredResponse response, byte[] body) {
+        write(request, keyOf(request), response, body);
+    }
+
+    private synchronized void write(OriginRequest request, String key, StoredResponse response, byte[] body) {
         // An entry from the future, after the clock was set back, must remain replaceable.
-        if (local(request)
+        if (read(request, key)
                 .map(StoredResponse::receivedMillis)
                 .filter(millis -> millis > response.receivedMillis() && millis <= System.currentTimeMillis())
                 .isPresent()) {
@@ -67,7 +91,7 @@ final class StoredResponses {
         }
         try {
             CacheEntries entries = new CacheEntries(group.get());
-            entries.replace(keyOf(request), "mirror response", response.entry(body));
+            entries.replace(key, "mirror response", response.entry(body));
             isFailing = false;
             if (writeCount++ % WRITES_PER_TRIM == 0) {
                 entries.trim(KEY_PREFIX, COUNT_MAX - WRITES_PER_TRIM);

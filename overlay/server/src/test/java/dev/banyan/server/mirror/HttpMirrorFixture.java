@@ -1,6 +1,7 @@
 package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.StandaloneNode;
@@ -35,12 +36,14 @@ abstract class HttpMirrorFixture {
     static WebServer files;
     static int filesPort;
     static Path certificates;
+    static ContentCache cache;
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
         origin = new WebServer();
         port = FreePorts.next();
         files = new WebServer();
+        cache = new ContentCache(directory.resolve("a/content"), Long.MAX_VALUE);
         certificates = directory.resolve("certificates");
         filesPort = FreePorts.next();
         Path config = Files.writeString(

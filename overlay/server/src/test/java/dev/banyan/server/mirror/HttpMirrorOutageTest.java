@@ -3,11 +3,15 @@ package dev.banyan.server.mirror;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +94,22 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
         });
 
         assertThat(send("GET", path).body()).isEqualTo("secret");
+        assertThat(statusInOutage()).isEqualTo(503);
+    }
+
+    @Test
+    void anOlderResponseOfAnotherMemberDoesNotUndoADenial() throws Exception {
+        HttpUrl url = HttpUrl.of(origin.uri("/repo" + path));
+        String key = StoredResponses.keyOf(new OriginRequest(url, Map.of(), Optional.empty()));
+        byte[] older = StoredResponse.of(new ResponseHead(url, 200, Map.of(), Map.of()), 1, new Freshness(1, 1, Long.MAX_VALUE), "")
+                .entry(bytes("old"));
+        cache.put(key, older);
+        assertThat(statusInOutage()).isEqualTo(200);
+        fail(path, 403);
+        send("GET", path);
+
+        cache.put(key, older);
+
         assertThat(statusInOutage()).isEqualTo(503);
     }
 
