@@ -53,9 +53,9 @@ public final class FetchResult implements FetchedContent {
         /**
          * Returns empty if segments would not help. Blocking.
          *
-         * @throws OriginException if the origin or the request rules them out
+         * @throws IOException with the reason if they are ruled out
          */
-        Optional<Segments> segments() throws OriginException;
+        Optional<Segments> segments() throws IOException;
     }
 
     @FunctionalInterface
@@ -85,6 +85,8 @@ public final class FetchResult implements FetchedContent {
     private volatile String version;
     /** Whether the client has seen the version or any byte, so that other content must not take this one's place. */
     private volatile boolean committed;
+
+    private volatile boolean clientVerifiesDigest;
 
     private int rejoins;
 
@@ -201,7 +203,7 @@ public final class FetchResult implements FetchedContent {
         if (failure.getCause() instanceof NotSharedException && sharing instanceof SegmentedSharing divisible) {
             try {
                 segments = divisible.segments().orElse(null);
-            } catch (OriginException e) {
+            } catch (IOException e) {
                 reason += ", and it cannot be shared in segments: " + e.getMessage();
             }
         }
@@ -224,11 +226,16 @@ public final class FetchResult implements FetchedContent {
 
     /** Makes new sources read from the origin. */
     void bypass(String reason) {
+        reportBypass(reason);
+        segments = null;
+        copy = null;
+    }
+
+    /** Records that a reader receives its bytes directly from the origin. */
+    void reportBypass(String reason) {
         LOG.info("{} is downloaded for one client, bypassing the cache: {}", name, reason);
         bypassReason = Optional.of(reason);
-        segments = null;
         from = null;
-        copy = null;
     }
 
     /** A new reader's access to the current source. */
@@ -245,7 +252,7 @@ public final class FetchResult implements FetchedContent {
     /**
      * Requests the content in segments, or from the origin.
      *
-     * @param offset 0 unless a validator identifies the content
+     * @param offset 0 unless a validator identifies the content, or the client verifies its digest
      * @throws IOException a {@link NotSharedException} if the origin now reports another length
      */
     InputStream download(long offset) throws IOException {
@@ -361,6 +368,20 @@ public final class FetchResult implements FetchedContent {
     @Override
     public Source<ByteString, NotUsed> content(long position) {
         return parts(position, reader -> reader.readPart(PART_BYTES_MAX));
+    }
+
+    /** Returns whether the content is read in segments, so that the cache does not keep it for a repeated request. */
+    public boolean isSegmented() {
+        return segments != null;
+    }
+
+    /** Declares that the client has the first part and verifies the digest of the whole, so that this part need not be downloaded again. */
+    public void leaveDigestToClient() {
+        clientVerifiesDigest = true;
+    }
+
+    boolean clientVerifiesDigest() {
+        return clientVerifiesDigest;
     }
 
     /** Returns the name of the cache entry that holds or receives the whole content, if there is one. */

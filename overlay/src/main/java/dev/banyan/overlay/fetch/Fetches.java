@@ -162,6 +162,18 @@ public final class Fetches implements FetchHandler {
         later(() -> core.evicted(key));
     }
 
+    /** See {@link FetchCore#receivedWrongSegments}. Any thread. */
+    void receivedWrongSegments(String firstKey) {
+        later(() -> core.receivedWrongSegments(wiring.nowNanos(), firstKey));
+    }
+
+    /** Returns why the request must bypass the group, if it must. */
+    Optional<String> bypassReason(FetchRequest request) {
+        return core.rejection(wiring.nowNanos(), request)
+                .filter(rejection -> rejection.fallback() == Fallback.BYPASS)
+                .map(FetchCore.Rejection::reason);
+    }
+
     /** An output file no longer has a segment. Any thread. */
     private void leftOutput(String key) {
         later(() -> core.isCached(key) ? List.of() : core.evicted(key));
@@ -169,7 +181,10 @@ public final class Fetches implements FetchHandler {
 
     /** Ends a download of this node for an operator. Any thread. */
     public void cancel(TransferId id, String reason) {
-        group.later(() -> downloadIn(id).ifPresent(header -> apply(core.cancel(wiring.nowNanos(), header, reason))));
+        group.later(() -> downloadIn(id)
+                .ifPresentOrElse(
+                        header -> apply(core.cancel(wiring.nowNanos(), header, reason)),
+                        () -> queries.cancel(id, reason)));
     }
 
     @Override

@@ -20,21 +20,32 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /** One request and its response. Writes block while the client does not read. Used by the handler's thread only. */
 public final class HttpExchange {
     /** The length of a body that is not known in advance. */
     public static final long UNKNOWN_LENGTH = -1;
 
+    /** The size limit of a request body. */
+    public static final int BODY_BYTES_MAX = 4 << 20;
+
+    /** Clients send these characters as they are, but {@link URI} rejects or misreads them. It accepts brackets in a query. */
+    private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
+
     private final Channel channel;
     private final HttpRequest request;
+    private final Optional<byte[]> requestBody;
     private final Duration writeTimeout;
     private final HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
@@ -47,9 +58,10 @@ public final class HttpExchange {
     private boolean endsWithConnection;
     private long remainingBytes;
 
-    HttpExchange(Channel channel, HttpRequest request, Duration writeTimeout) {
+    HttpExchange(Channel channel, HttpRequest request, Optional<byte[]> requestBody, Duration writeTimeout) {
         this.channel = channel;
         this.request = request;
+        this.requestBody = requestBody;
         this.writeTimeout = writeTimeout;
         this.keepAlive = HttpUtil.isKeepAlive(request) && isHttp11();
         channel.closeFuture().addListener(onClose);
@@ -78,6 +90,16 @@ public final class HttpExchange {
     /** All request header fields with this name, in order. */
     public List<String> headers(String name) {
         return request.headers().getAll(name);
+    }
+
+    /** The body of the request; empty if it exceeded {@link #BODY_BYTES_MAX}, or the room that other requests left. */
+    public Optional<byte[]> requestBody() {
+        return requestBody;
+    }
+
+    /** The names of the request's header fields. */
+    public Set<String> headerNames() {
+        return request.headers().names();
     }
 
     /** The response header, which can be changed until {@link #respond}. The server adds the framing fields. */
@@ -151,6 +173,21 @@ public final class HttpExchange {
         send(new DefaultHttpContent(Unpooled.wrappedBuffer(bytes, 0, length)));
     }
 
+    /** Returns an unbuffered stream that calls {@link #write}. Closing it has no effect. */
+    public OutputStream responseBody() {
+        return new OutputStream() {
+            @Override
+            public void write(int value) throws IOException {
+                write(new byte[] {(byte) value}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                HttpExchange.this.write(offset == 0 ? bytes : Arrays.copyOfRange(bytes, offset, offset + length), length);
+            }
+        };
+    }
+
     private void send(HttpObject part) throws IOException {
         if (!channel.isActive()) {
             throw new IOException("the client has disconnected");
@@ -187,7 +224,11 @@ public final class HttpExchange {
 
     private boolean parseTarget() {
         try {
-            uri = new URI(request.uri());
+            String[] parts = request.uri().split("\\?", 2);
+            parts[0] = parts[0].replace("[", "%5B").replace("]", "%5D");
+            uri = new URI(UNESCAPED
+                    .matcher(String.join("?", parts))
+                    .replaceAll(found -> "%%%02X".formatted((int) found.group().charAt(0))));
             return !uri.isOpaque();
         } catch (URISyntaxException e) {
             return false;

@@ -61,6 +61,7 @@ import org.apache.hc.core5.http.config.Http1Config;
 import org.apache.hc.core5.http.impl.io.HttpRequestExecutor;
 import org.apache.hc.core5.http.io.HttpClientConnection;
 import org.apache.hc.core5.http.io.HttpResponseInformationCallback;
+import org.apache.hc.core5.http.io.entity.ByteArrayEntity;
 import org.apache.hc.core5.http.protocol.HttpContext;
 import org.apache.hc.core5.io.CloseMode;
 import org.apache.hc.core5.net.URIAuthority;
@@ -98,6 +99,10 @@ final class ApacheTransport implements HttpTransport {
             this.url = url;
             this.route = route;
         }
+
+        Optional<Socket> socksSocket() {
+            return route.socksProxy().map(proxy -> new SocksSocket(proxy, url));
+        }
     }
 
     private static final ThreadLocal<Exchange> CURRENT = new ThreadLocal<>();
@@ -130,7 +135,7 @@ final class ApacheTransport implements HttpTransport {
                 .upgrade(socket, host, port, attachment, context);
         PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
                 new DefaultHttpClientConnectionOperator(
-                        proxy -> sockets.get(),
+                        proxy -> CURRENT.get().socksSocket().orElseGet(sockets),
                         null,
                         new CheckedAddresses(),
                         scheme -> "https".equals(scheme) ? tls : null),
@@ -155,7 +160,20 @@ final class ApacheTransport implements HttpTransport {
     @Override
     public Response send(String method, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
             throws OriginException {
-        HttpUriRequestBase request = new HttpUriRequestBase(method, URI.create("/"));
+        return execute(new HttpUriRequestBase(method, URI.create("/")), url, headers, route, timeout);
+    }
+
+    @Override
+    public Response post(HttpUrl url, Map<String, String> headers, byte[] body, Routes.Route route, Duration timeout)
+            throws OriginException {
+        HttpUriRequestBase request = new HttpUriRequestBase("POST", URI.create("/"));
+        request.setEntity(new ByteArrayEntity(body, null));
+        return execute(request, url, headers, route, timeout);
+    }
+
+    private Response execute(
+            HttpUriRequestBase request, HttpUrl url, Map<String, String> headers, Routes.Route route, Duration timeout)
+            throws OriginException {
         request.setScheme(url.scheme());
         request.setAuthority(new URIAuthority(url.bareHost(), url.authority().equals(url.host()) ? -1 : url.port()));
         request.setPath(url.target());
@@ -174,7 +192,7 @@ final class ApacheTransport implements HttpTransport {
             ClassicHttpResponse response = client.executeOpen(host(url), request, context(route));
             HttpClientConnection connection = exchange.connection;
             if (connection == null
-                    || (route.proxy().isPresent()
+                    || (route.httpProxy().isPresent()
                             && response.getCode() == HttpStatus.SC_PROXY_AUTHENTICATION_REQUIRED)) {
                 request.cancel();
                 throw refusedByProxy(url, route, response.getCode());
@@ -206,7 +224,7 @@ final class ApacheTransport implements HttpTransport {
         HttpClientContext context = HttpClientContext.create();
         // A pooled connection to a private address must not serve a request whose host resolved to a public one.
         context.setUserToken(route.addresses().stream().anyMatch(Routes::isPrivate));
-        route.proxy()
+        route.httpProxy()
                 .ifPresent(proxy -> proxy.credentials().ifPresent(credentials -> {
                     String[] parts = credentials.split(":", 2);
                     BasicCredentialsProvider provider = new BasicCredentialsProvider();
@@ -306,7 +324,7 @@ final class ApacheTransport implements HttpTransport {
 
         @Override
         protected @Nullable HttpHost determineProxy(HttpHost target, HttpContext context) {
-            return CURRENT.get().route.proxy().map(ApacheTransport::host).orElse(null);
+            return CURRENT.get().route.httpProxy().map(ApacheTransport::host).orElse(null);
         }
     }
 

@@ -97,6 +97,21 @@ class SharingRulesTest {
     }
 
     @Test
+    void thePublicServersOfARedirectorShareAKeyIfPathDateAndValidatorAgree() {
+        String first = keyBehind("https://one/a", TAG, MODIFIED, LATER);
+
+        assertThat(first)
+                .isEqualTo(keyBehind("https://two/a", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("https://two/b", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("http://two/a", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("https://two/a?sig=s", TAG, MODIFIED, LATER))
+                .isNotEqualTo(keyBehind("https://two/a", TAG, MODIFIED.replace("10:", "09:"), LATER));
+        Map<String, String> token = Map.of("Authorization", "Bearer x");
+        assertThat(describe(URL, "https://one/a", token, TAG, MODIFIED, LATER))
+                .isNotEqualTo(describe(URL, "https://two/a", token, TAG, MODIFIED, LATER));
+    }
+
+    @Test
     void aContentHashHoldsOnEveryServerOfACdn() {
         String hash = "ETag: \"" + "ab".repeat(16) + "-12\"";
         assertThat(keyBehind("https://eu.cdn/1?unknown=a", hash))
@@ -135,6 +150,25 @@ class SharingRulesTest {
     void aDateDoesNotProveThatTwoUsersGetTheSameContent() {
         assertThat(keyFor("one", MODIFIED, LATER)).isNotEqualTo(keyFor("two", MODIFIED, LATER));
         assertThat(key(URL + "?sig=one", MODIFIED, LATER)).isNotEqualTo(key(URL + "?sig=two", MODIFIED, LATER));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"Tue Mar  3 10:00:00 2026", "Tuesday, 03-Mar-26 10:00:00 GMT"})
+    void obsoleteDateFormatsAreValidators(String date) {
+        assertThat(ResponseHead.parseDate(date)).contains(Instant.parse("2026-03-03T10:00:00Z"));
+        assertThat(key(URL, "Last-Modified: " + date, LATER)).isPresent();
+    }
+
+    @Test
+    void onlyTheDefaultMarkingOfAPrivateObjectStoreAllowsSharing() {
+        String store = "X-Goog-Generation: 1";
+        String marking = "Cache-Control: private, max-age=0";
+
+        assertThat(key(URL + "?X-Goog-Signature=a", TAG, store, marking)).contains(keyFor("Bearer b", TAG, store, marking));
+        assertThat(key(URL, TAG, marking)).isEmpty();
+        assertThat(key(URL, MODIFIED, LATER, store, marking)).isEmpty();
+        assertThat(key(URL, TAG, store, "Cache-Control: private")).isEmpty();
+        assertThat(key(URL, TAG, store, marking + ", no-store")).isEmpty();
     }
 
     @Test
