@@ -540,6 +540,7 @@ class PackageDirectionTest {
                         "server.admin.json",
                         "server.daemon",
                         "server.issuer",
+                        "server.mirror",
                         "tree.."),
                 Part.of("server", "server..", "overlay", "overlay.node.config", "overlay.status"),
                 Part.of("server.cli.text", "overlay.text", "tree.config"),

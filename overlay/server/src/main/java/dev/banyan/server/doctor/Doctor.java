@@ -93,6 +93,7 @@ public final class Doctor {
         openFiles(settings, running);
         boolean free = running.isEmpty() && hosts && ports(settings, admin);
         running.ifPresent(this::node);
+        findings.addAll(MirrorCheck.run(ServerSettings.from(asked).mirror(), running.isPresent()));
         findings.addAll(IssuerCheck.run(settings, running));
         running.filter(status -> !isEdge)
                 .flatMap(status ->

@@ -39,6 +39,13 @@ record Challenge(String scheme, Map<String, String> parameters) {
         return challenges;
     }
 
+    /** Returns a field with the error {@code insufficient_scope} if it is a Bearer challenge with a scope, and otherwise unchanged. */
+    static String withInsufficientScope(String field) {
+        List<Challenge> all = parse(List.of(field));
+        boolean hasScope = all.size() == 1 && all.get(0).scheme().equals("bearer") && all.get(0).parameters().containsKey("scope");
+        return hasScope ? field.replaceFirst(",\\s*error=\"?\\w+\"?", "") + ",error=\"insufficient_scope\"" : field;
+    }
+
     /** Describes a challenge that came from the target of a redirect. */
     static String foreign(URI target) {
         return "the registry redirects to " + HttpUrl.of(target).authority() + ", which requires authentication";

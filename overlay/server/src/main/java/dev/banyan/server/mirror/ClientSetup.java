@@ -118,17 +118,17 @@ public final class ClientSetup {
         add("");
     }
 
-    /** Docker uses mirrors for Docker Hub only, and does not name the registry to them. */
     private void docker() {
-        Optional<Integer> port = settings.ports().entrySet().stream()
-                .filter(entry -> entry.getValue().name().equals(Registry.DOCKER_HUB))
-                .map(Map.Entry::getKey)
-                .findFirst();
+        Optional<Integer> port = settings.dockerPort();
         if (port.isPresent()) {
-            add(
-                    "# " + etc.resolve("docker/daemon.json") + ", then restart Docker",
-                    "{ \"registry-mirrors\": [\"http://127.0.0.1:" + port.get() + "\"] }",
-                    "");
+            try {
+                DockerDaemon daemon = DockerDaemon.read(etc);
+                add("# " + daemon.file() + ", with this machine's other settings; then restart Docker");
+                daemon.withMirror(port.get(), settings.allPorts()).lines().forEach(this::add);
+                add("# Docker does not start if its command line has --registry-mirror too.", "");
+            } catch (IOException e) {
+                add("# No file for Docker Hub: " + ContainerdSetup.reason(e), "");
+            }
         } else {
             add(
                     "# For images of Docker Hub, Docker needs a port of its own: banyan.mirror.ports { \"5001\" = \"docker.io\" }");
@@ -143,17 +143,33 @@ public final class ClientSetup {
                     "# Podman does not name the registry to a mirror, so each needs a port: banyan.mirror.ports { \"5001\" = \"ghcr.io\" }");
             return;
         }
-        add("# " + etc.resolve("containers/registries.conf.d/50-mirror.conf"));
+        try {
+            podman(PodmanRegistries.read(etc));
+        } catch (IOException e) {
+            add("# No file for podman: " + ContainerdSetup.reason(e));
+        }
+    }
+
+    private void podman(PodmanRegistries present) {
+        Map<PodmanRegistries.Entry, Integer> changed = new LinkedHashMap<>();
         settings.ports().forEach((port, registry) -> {
-            add("[[registry]]", "location = \"" + registry.name() + "\"");
-            if (!registry.usesTls() && registry.isAtItsName()) {
-                add("insecure = true");
+            for (PodmanRegistries.Entry entry : present.of(registry)) {
+                if (entry.startsWithMirror(port)) {
+                    add("# The mirror of " + entry.prefix() + " is already in " + entry.file());
+                } else if (entry.excludes(registry)) {
+                    add("# No entry for " + entry.prefix() + ", which is blocked or remapped in " + entry.file());
+                } else {
+                    changed.putIfAbsent(entry, port);
+                }
             }
-            add("[[registry.mirror]]", "location = \"127.0.0.1:" + port + "\"", "insecure = true", "");
         });
+        if (changed.isEmpty()) {
+            return;
+        }
+        add("# " + present.fileAfter(List.copyOf(changed.keySet())));
+        changed.forEach((entry, port) -> add(entry.withMirror(port).split("\n", -1)));
         add(
-                "# Each entry replaces an earlier one for the same registry, including its mirrors and its blocked flag.",
-                "# If registries.conf has one, add the [[registry.mirror]] table there instead.",
+                "# The entries repeat and override those that apply on this machine. Delete the file to undo the set-up.",
                 "# If you verify signatures, repeat the registry's entry in registries.d under the mirror's address.");
     }
 }

@@ -104,10 +104,20 @@ final class Failover {
                 leaveToClient(answer.uri());
             } else if (!Status.isOutage(answer.status()) || !serveCached("the registry returned " + answer.status())) {
                 exchange.responseHeaders()
-                        .set("WWW-Authenticate", isRegistry ? answer.headers("WWW-Authenticate") : List.of());
+                        .set("WWW-Authenticate", isRegistry ? challenges(answer) : List.of());
                 resource.relay(answer);
             }
         }
+    }
+
+    /**
+     * Podman requests its token for the repository name that it knows, which lacks the project. It adopts the registry's scope
+     * only if the challenge names this error.
+     */
+    private List<String> challenges(OriginAnswer answer) {
+        List<String> fields = answer.headers("WWW-Authenticate");
+        boolean lacksProject = pull.registry().hasApiPath() && Pull.namespace(exchange).isEmpty();
+        return lacksProject ? fields.stream().map(Challenge::withInsufficientScope).toList() : fields;
     }
 
     /**
@@ -169,7 +179,7 @@ final class Failover {
 
     /** @return whether a response was sent */
     private boolean serveCached(String outage) throws IOException {
-        if (!withoutOrigin || hasTriedCache) {
+        if (!withoutOrigin || hasTriedCache || exchange.headers("Cache-Control").contains("no-cache")) {
             return false;
         }
         hasTriedCache = true;

@@ -76,6 +76,13 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 : configured.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
     }
 
+    /** Whether the routes of a generated file still have all of the operator's settings. */
+    boolean isRepeatedBy(List<HostsFile.Route> routes) {
+        return configured.text().isEmpty()
+                ? routes.get(routes.size() - 1).tls().paths().containsAll(tls().paths())
+                : routes.subList(1, routes.size()).equals(configured.routes(registry));
+    }
+
     /** What the operator must know about the result. */
     List<String> notes() {
         List<String> notes = new ArrayList<>();

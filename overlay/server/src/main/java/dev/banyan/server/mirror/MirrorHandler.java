@@ -80,6 +80,11 @@ final class MirrorHandler implements HttpHandler {
         return isLoopback(exchange.header("Host").orElse(""));
     }
 
+    /** Whether a host and port denote this port of the node. */
+    static boolean isAt(int port, String authority) {
+        return authority.equals("localhost:" + port) || authority.equals("127.0.0.1:" + port);
+    }
+
     static boolean isLoopback(String authority) {
         return LOOPBACK.matcher(authority).matches();
     }
@@ -108,8 +113,10 @@ final class MirrorHandler implements HttpHandler {
     private Optional<Resource> resource(Pull pull) {
         String target = pull.exchange().uri().getPath();
         if (target.equals("/v2/") || target.equals("/v2")) {
+            pull.exchange().responseHeaders().set(Ping.REQUEST_COUNT, pull.client().requestCount().get());
             return Optional.of(new Ping(pull));
         }
+        pull.client().requestCount().incrementAndGet();
         Optional<Resource> signatures = Signatures.parse(pull, target);
         return signatures.isPresent() ? signatures : RegistryPath.parse(target).map(path -> resource(pull, path));
     }

@@ -115,6 +115,14 @@ public record MirrorSettings(
                 .orElse(server -> TlsFiles.NONE);
     }
 
+    /** The port that stands for Docker Hub alone. */
+    Optional<Integer> dockerPort() {
+        return ports.entrySet().stream()
+                .filter(entry -> entry.getValue().name().equals(Registry.DOCKER_HUB))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
     /** The port at which containerd finds each registry. */
     SortedMap<Registry, Integer> containerdPorts() {
         SortedMap<Registry, Integer> found = new TreeMap<>(Comparator.comparing(Registry::name));

@@ -6,6 +6,9 @@ import java.net.URI;
 
 /** The version check at {@code /v2/}, from which clients learn how to authenticate. */
 record Ping(Pull pull) implements Resource {
+    /** The response header that counts the other requests for this registry since the node started. */
+    static final String REQUEST_COUNT = "Banyan-Request-Count";
+
     @Override
     public URI uri() {
         return pull.registry().ping();

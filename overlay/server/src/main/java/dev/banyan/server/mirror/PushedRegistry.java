@@ -1,5 +1,8 @@
 package dev.banyan.server.mirror;
 
+import java.nio.file.Path;
+import org.slf4j.LoggerFactory;
+import org.slf4j.Logger;
 import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
@@ -15,12 +18,14 @@ import java.util.function.Function;
  * @param images those of a repository that this member is to serve, the newest first
  */
 record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage>> images) {
+    private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
+
     /** Returns false if nothing was sent, because the request is for a mirrored registry. */
     boolean serve(HttpExchange exchange, int port) throws IOException {
         Optional<String> registry = Optional.ofNullable(settings.ports().get(port))
                 .map(Registry::name)
                 .or(() -> Pull.namespace(exchange).map(name -> name.toLowerCase(Locale.ROOT)))
-                .filter(name -> !name.equals("localhost:" + port) && !name.equals("127.0.0.1:" + port));
+                .filter(name -> !MirrorHandler.isAt(port, name));
         Optional<RegistryPath> path = RegistryPath.parse(exchange.uri().getPath());
         if (registry.isPresent()) {
             return path.isPresent()
@@ -28,6 +33,14 @@ record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage
                     && pull(exchange, registry.get(), path.get()).serve();
         }
         exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
+        if (path.isPresent() && mayMeanDockerHub(exchange, path.get()) && !isOverridden(Registry.DOCKER_HUB, path.get())) {
+            ErrorResponse.send(
+                    exchange,
+                    Status.NOT_FOUND,
+                    "this may be a request for Docker Hub; Docker's registry-mirrors must name a port of"
+                            + " banyan.mirror.ports, and a pushed image is named without library/");
+            return true;
+        }
         if (exchange.uri().getPath().matches("/v2/?")) {
             exchange.respond(Status.OK, 0);
             return true;
@@ -40,6 +53,20 @@ record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage
                             + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'");
         }
         return path.isPresent();
+    }
+
+    /** Docker sends the same request to a mirror of Docker Hub as to a registry, so only the name or its configuration can tell. */
+    private boolean mayMeanDockerHub(HttpExchange exchange, RegistryPath path) {
+        if (!exchange.header("User-Agent").orElse("").startsWith("docker/") || !path.name().matches("[^./]+/.+")) {
+            return false;
+        }
+        try {
+            return path.name().matches("library/[^/]+")
+                    || DockerDaemon.read(Path.of("/etc")).mirrors().contains(exchange.header("Host").orElse(""));
+        } catch (IOException e) {
+            LOG.debug("cannot read Docker's mirrors", e);
+            return false;
+        }
     }
 
     /** A list of only the pushed tags would hide those of the registry. */

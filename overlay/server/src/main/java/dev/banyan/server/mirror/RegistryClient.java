@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.util.concurrent.atomic.AtomicLong;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
@@ -43,6 +44,7 @@ final class RegistryClient {
     private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
     private final Semaphore pending = new Semaphore(PENDING_MAX);
 
+    private final AtomicLong requestCount = new AtomicLong();
     private long nextWarningNanos = System.nanoTime();
 
     /** @param reuse how long an authorization is reused */
@@ -55,6 +57,11 @@ final class RegistryClient {
 
     Registry registry() {
         return registry;
+    }
+
+    /** The requests of clients other than version checks. */
+    AtomicLong requestCount() {
+        return requestCount;
     }
 
     ImageLayers layers() {

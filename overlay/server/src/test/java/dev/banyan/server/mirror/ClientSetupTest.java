@@ -86,4 +86,51 @@ class ClientSetupTest {
                         "\"registry-mirrors\": [\"http://127.0.0.1:5001\"]", "/etc/docker/certs.d/ghcr.io/hosts.toml");
         assertThat(setup(ClientSetup.Client.DOCKER, "ghcr.io", "")).contains("needs a port of its own");
     }
+
+    @Test
+    void dockerKeepsItsSettingsAndItsOtherMirrors(@TempDir Path etc) throws IOException {
+        Path file = Files.createDirectory(etc.resolve("docker")).resolve("daemon.json");
+        Files.writeString(file, "{\"data-root\": \"/d\", \"registry-mirrors\": [\"https://c.test\", \"http://localhost:5000/\"]}");
+        assertThat(setup(ClientSetup.Client.DOCKER, "", "\"5001\" = docker.io", Optional.empty(), etc))
+                .contains("\"data-root\": \"/d\",", "[\"http://127.0.0.1:5001\",\"https://c.test\"]");
+        Files.writeString(file, "{");
+        assertThat(setup(ClientSetup.Client.DOCKER, "", "\"5001\" = docker.io", Optional.empty(), etc))
+                .contains("is not valid JSON")
+                .doesNotContain("registry-mirrors");
+    }
+
+    @Test
+    void podmanKeepsItsMirrorsFlagsAndBlocks(@TempDir Path etc) throws IOException {
+        Path directory = Files.createDirectories(etc.resolve("containers/registries.conf.d"));
+        Files.writeString(directory.resolveSibling("registries.conf"), "[registries.block]\nregistries = ['b.test']");
+        Files.writeString(directory.resolve("99-own.conf"), """
+                registry = [
+                  { prefix = "*.corp.test", insecure = true, mirror = [{ location = "c.test" }] },
+                  { location = "a.corp.test/team", mirror-by-digest-only = true },
+                  { prefix = "r.test", location = "c.test/r" },
+                ]
+                """);
+        String ports = "\"5001\" = a.corp.test, \"5002\" = b.test, \"5003\" = r.test";
+        String printed = setup(ClientSetup.Client.PODMAN, "", ports, Optional.empty(), etc);
+        assertThat(printed).doesNotContain(":5002", ":5003").contains("No entry for b.test", "No entry for r.test", """
+                /99-own_mirror.conf
+                [[registry]]
+                location = "a.corp.test"
+                prefix = "a.corp.test"
+                insecure = true
+                [[registry.mirror]]
+                location = "127.0.0.1:5001"
+                insecure = true
+                [[registry.mirror]]
+                location = "c.test"
+
+                [[registry]]
+                location = "a.corp.test/team"
+                mirror-by-digest-only = true
+                [[registry.mirror]]
+                location = "127.0.0.1:5001/team"
+                """);
+        Files.writeString(directory.resolve("99-own_mirror.conf"), printed);
+        assertThat(setup(ClientSetup.Client.PODMAN, "", ports, Optional.empty(), etc)).doesNotContain("[[registry]]");
+    }
 }

@@ -171,7 +171,8 @@ final class ApacheTransport implements HttpTransport {
         var unused = answered.orTimeout(timeout.plus(CONNECTING_MAX).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(late -> request.cancel());
         try {
-            ClassicHttpResponse response = client.executeOpen(host(url), request, context(route));
+            HttpClientContext context = context(route);
+            ClassicHttpResponse response = client.executeOpen(host(url), request, context);
             HttpClientConnection connection = exchange.connection;
             if (connection == null
                     || (route.proxy().isPresent()
@@ -184,6 +185,7 @@ final class ApacheTransport implements HttpTransport {
                 lines.computeIfAbsent(header.getName(), name -> new ArrayList<>())
                         .add(header.getValue() == null ? "" : header.getValue());
             }
+            OriginTrust.markIfAuthenticated(context.getSSLSession(), lines);
             return new Response(
                     response.getCode(), lines, new ResponseBody(url, request, response.getEntity(), connection));
         } catch (OriginException e) {

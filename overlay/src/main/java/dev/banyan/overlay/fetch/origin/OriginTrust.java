@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch.origin;
 
+import javax.net.ssl.SSLSession;
 import java.util.LinkedHashMap;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.security.PemFile;
@@ -79,6 +80,18 @@ final class OriginTrust {
             }
         }
         return loaded.context();
+    }
+
+    /**
+     * Restricts the caching of a response for which the server requested a client certificate, which no request header shows. It is never
+     * served without a check, and only a digest or a strong ETag proves that all clients get the same bytes.
+     */
+    static void markIfAuthenticated(@Nullable SSLSession session, Map<String, List<String>> headers) {
+        if (session != null && session.getLocalCertificates() != null) {
+            boolean hasStrongTag = headers.getOrDefault("ETag", List.of()).stream().anyMatch(tag -> tag.startsWith("\""));
+            headers.computeIfAbsent("Cache-Control", name -> new ArrayList<>())
+                    .addAll(List.of(hasStrongTag ? "no-cache" : "private", TlsFiles.AUTHENTICATED));
+        }
     }
 
     private SSLContext load(HttpUrl server, TlsFiles own) throws OriginException {

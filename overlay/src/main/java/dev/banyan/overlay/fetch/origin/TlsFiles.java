@@ -15,6 +15,9 @@ import dev.banyan.overlay.fetch.origin.core.HttpUrl;
  * @param clients offered if the server requests a client certificate
  */
 public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) {
+    /** The {@code Cache-Control} line that is added to a response for which a client certificate was presented. */
+    public static final String AUTHENTICATED = "client-certificate";
+
     public static final TlsFiles NONE = new TlsFiles(List.of(), List.of());
 
     /** The PEM files of a certificate chain and of its key, which may be the same file. */

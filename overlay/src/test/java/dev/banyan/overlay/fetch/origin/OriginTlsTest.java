@@ -1,5 +1,12 @@
 package dev.banyan.overlay.fetch.origin;
 
+import java.util.Optional;
+import dev.banyan.tree.config.Section;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.Config;
+import com.sun.net.httpserver.HttpsParameters;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -101,6 +108,47 @@ class OriginTlsTest {
             assertThatThrownBy(() -> status(origin, "files.test")).hasMessageContaining("is not trusted");
             Files.writeString(file, authority.getCertificatePEM());
             assertThat(status(origin, "files.test")).isEqualTo(204);
+        }
+    }
+
+    @Test
+    void theCertificatesOfOneServerApplyToNoOtherAndCountAsCredentials() throws Exception {
+        X509Bundle own = new CertificateBuilder().ecp256().subject("CN=own").addSanIpAddress("127.0.0.1").addSanDnsName("localhost").buildIssuedBy(authority);
+        SSLContext context = SSLContext.getInstance("TLS");
+        context.init(own.toKeyManagerFactory().getKeyManagers(), new TrustManager[] {authority.toTrustManager()}, null);
+        HttpsServer mutual = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        mutual.setHttpsConfigurator(new HttpsConfigurator(context) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters tls = context.getDefaultSSLParameters();
+                tls.setNeedClientAuth(true);
+                parameters.setSSLParameters(tls);
+            }
+        });
+        mutual.createContext("/", exchange -> {
+            exchange.getResponseHeaders().set("Connection", "close");
+            exchange.sendResponseHeaders(204, -1);
+        });
+        mutual.start();
+        int port = mutual.getAddress().getPort();
+        Path folder = Files.createDirectory(directory.resolve("127.0.0.1:" + port));
+        Files.writeString(folder.resolve("ca.crt"), authority.getCertificatePEM());
+        Files.createSymbolicLink(folder.resolve("invisible.crt"), directory.resolve("gone"));
+        Files.writeString(folder.resolve("me.cert"), own.getCertificatePEM());
+        Files.writeString(folder.resolve("me.key"), own.getPrivateKeyPEM());
+        Config config = ConfigFactory.parseMap(Map.of("certificates-directory", directory.toString(), "proxy", "none"))
+                .atPath("banyan.origin")
+                .withFallback(ConfigFactory.defaultReference());
+        try (Origin origin = Origin.of(OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()))) {
+            for (String session : List.of("new", "resumed")) {
+                try (OriginAnswer answer = origin.ask(Origin.requireUri("https://127.0.0.1:" + port), FetchOptions.defaults(), "GET")) {
+                    assertThat(answer.headers("Cache-Control")).as(session).containsExactly("private", TlsFiles.AUTHENTICATED);
+                }
+            }
+            assertThatThrownBy(() -> origin.ask(Origin.requireUri("https://localhost:" + port), FetchOptions.defaults(), "GET"))
+                    .hasMessageContaining("is not trusted");
+        } finally {
+            mutual.stop(0);
         }
     }
 }
