@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch.origin;
 
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import java.io.InputStream;
 import java.net.URI;
@@ -58,6 +59,19 @@ public final class OriginAnswer implements AutoCloseable {
 
     Routes.Route route() {
         return route;
+    }
+
+    /** The redirects that led to this response, and then this response. */
+    public List<ResponseHead> responses() {
+        return chain;
+    }
+
+    /** The server that sent this response, if the request was redirected. */
+    Optional<OriginContent.Target> targetOf(OriginRequest request) {
+        return head.url().equals(request.url())
+                ? Optional.empty()
+                : Optional.of(
+                        new OriginContent.Target(new OriginRequest(head.url(), head.sent(), request.digest()), route));
     }
 
     /** The HTTP status. */

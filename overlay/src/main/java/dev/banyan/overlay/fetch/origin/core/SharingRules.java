@@ -86,11 +86,24 @@ public record SharingRules(SignatureParameters signatures) {
 
     /** RFC 9111, 5.2.2.5 and 5.2.2.7. A {@code private} that lists header fields does not concern the body, but few caches rely on that. */
     private static Optional<String> forbiddingDirective(ResponseHead response) {
+        if (isPrivateByDefault(response)) {
+            return Optional.empty();
+        }
         return response.elements("Cache-Control").stream()
                 .map(directive -> directive.split("=", 2)[0].strip())
                 .filter(name -> name.equals("private") || name.equals("no-store"))
                 .findFirst()
                 .map(name -> "the origin marks it 'Cache-Control: " + name + "'");
+    }
+
+    /**
+     * Google Cloud Storage marks every object that is not public in this way. All authorized clients get the same bytes, as from other object
+     * stores, and each one is checked at the origin.
+     */
+    private static boolean isPrivateByDefault(ResponseHead response) {
+        return response.header("x-goog-generation").isPresent()
+                && response.elements("Cache-Control").equals(List.of("private", "max-age=0"))
+                && Validator.of(response).filter(known -> !known.isDate()).isPresent();
     }
 
     private static List<String> encodings(ResponseHead response) {
@@ -105,7 +118,7 @@ public record SharingRules(SignatureParameters signatures) {
         TreeMap<String, String> selectors = new TreeMap<>();
         // A validator holds for one resource only, and a redirect leads to another.
         if (!address(response.url()).equals(address(request.url()))) {
-            selectors.put(":target", validator.isContentHash() ? response.url().path() : address(response.url()));
+            selectors.put(":target", target(request, response, validator));
         }
         List<String> encodings = encodings(response);
         if (!encodings.isEmpty()) {
@@ -127,6 +140,25 @@ public record SharingRules(SignatureParameters signatures) {
             }
         });
         return selectors;
+    }
+
+    /**
+     * The part of a redirect's target that selects the bytes. The public servers of a redirector count as servers behind one name if they also
+     * agree on path and date. With credentials, the host could stand for a tenant.
+     */
+    private String target(OriginRequest request, ResponseHead response, Validator validator) {
+        HttpUrl target = response.url();
+        if (validator.isContentHash()) {
+            return target.path();
+        }
+        boolean isPublicReplica = !request.url().sharesCredentialsWith(target)
+                && Credentials.areAbsent(request.url(), request.headers())
+                && Credentials.areAbsent(target, response.sent())
+                && Validator.hasStrongDate(response);
+        return isPublicReplica
+                ? target.scheme() + " " + target.path() + " "
+                        + response.date("Last-Modified").orElseThrow()
+                : address(target);
     }
 
     /** The URL as cache keys have it: without credentials and signature, and with a hash in place of the remaining query. */
