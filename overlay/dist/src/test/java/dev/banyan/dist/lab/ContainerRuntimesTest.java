@@ -72,19 +72,19 @@ class ContainerRuntimesTest {
     }
 
     private static void startNode(Machine machine) {
-        machine.run("dpkg -x /packages/banyan_*_all.deb package && cp -a package/usr /");
+        machine.run("dpkg -i /packages/banyan_*_all.deb");
         machine.run(machine.equals(first)
-                ? "banyan init --name first --address 10.29.0.1 --directory ."
-                : "banyan join --name second --directory . $(</share/token)");
+                ? "banyan init --name first  --address 10.29.0.1"
+                : "banyan join --name second --address 10.29.0.2 $(</share/token)");
         machine.write("more.conf", """
                 banyan.mirror { port = 5000, ports { "5001" = "docker.io=http://%s" } }
                 banyan.deploy.from = [first]
                 """.formatted(COMPANY));
-        machine.run("cat more.conf >>node.conf");
-        startDaemon(machine, "node", "banyan node --config node.conf");
+        machine.run("cat more.conf >>/etc/banyan/node.conf");
+        startDaemon(machine, "node", "setpriv --reuid banyan --regid banyan --clear-groups env -C / banyan node --config /etc/banyan/node.conf");
         machine.awaitSuccess("banyan members || { cat node.log; false; }");
         if (machine.equals(first)) {
-            machine.run("banyan token create >/share/token");
+            machine.run("banyan token create -q >/share/token");
         }
     }
 

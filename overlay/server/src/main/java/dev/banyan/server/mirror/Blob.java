@@ -38,6 +38,11 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
     }
 
     @Override
+    public boolean servePublic() throws IOException {
+        return pull.client().publicImages().find(path).isPresent() && send(true);
+    }
+
+    @Override
     public void relay(OriginAnswer answer) throws IOException {
         if (exchange().isHead() && HEAD_REFUSED.contains(answer.status()) && headByGet()) {
             return;

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * <ol>
  *   <li>the content from the group, after the registry has authorized the client;
  *   <li>the registry's response to the client's own request;
- *   <li>during an outage, and only with {@code serve-without-origin}, cached content;
+ *   <li>during an outage, cached content that is public, or any with {@code serve-without-origin};
  *   <li>the registry's redirect, if this node cannot follow it;
  *   <li>the failure.
  * </ol>
@@ -59,7 +59,7 @@ final class Failover {
             if (exchange.isCommitted()) {
                 throw e;
             }
-            if (!e.isOutage() || !serveCached(String.valueOf(e.getMessage()))) {
+            if (!e.isOutage() || !serveCached(String.valueOf(e.getMessage()), e.status())) {
                 fail(e);
             }
         }
@@ -76,7 +76,7 @@ final class Failover {
     }
 
     private void serveUnresponsive() throws IOException {
-        if (serveCached("the registry does not respond")) {
+        if (serveCached("the registry does not respond", 0)) {
             return;
         }
         if (pull.client().health().isDown() && canClientFallBack()) {
@@ -102,7 +102,7 @@ final class Failover {
             boolean isRegistry = Origin.isSameServer(resource.uri(), answer.uri());
             if (answer.status() == Status.UNAUTHORIZED && !isRegistry) {
                 leaveToClient(answer.uri());
-            } else if (!Status.isOutage(answer.status()) || !serveCached("the registry returned " + answer.status())) {
+            } else if (!Status.isOutage(answer.status()) || !serveCached("the registry returned " + answer.status(), answer.status())) {
                 exchange.responseHeaders()
                         .set("WWW-Authenticate", isRegistry ? challenges(answer) : List.of());
                 resource.relay(answer);
@@ -146,6 +146,9 @@ final class Failover {
             if (exchange.isCommitted()) {
                 throw e;
             }
+            if (e.getCause() instanceof CheckedDownloads.RefusedException refusal) {
+                return honourDelay(refusal);
+            }
             Optional<OriginException> origin = OriginException.in(e);
             if (origin.isPresent() && !isWorthRepeating(origin.get())) {
                 throw origin.get();
@@ -155,6 +158,18 @@ final class Failover {
             }
             return false;
         }
+    }
+
+    /** Responds if the registry has asked for a delay. Otherwise the client's own request gets the registry's whole response. */
+    private boolean honourDelay(CheckedDownloads.RefusedException refusal) throws IOException {
+        boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
+        String message = String.valueOf(refusal.getMessage());
+        if (asksToWait && !serveCached(message, refusal.status)) {
+            pull.client().warn(message);
+            exchange.responseHeaders().set("Retry-After", refusal.retryAfter);
+            ErrorResponse.send(exchange, refusal.status, message);
+        }
+        return asksToWait;
     }
 
     /**
@@ -177,16 +192,18 @@ final class Failover {
         }
     }
 
-    /** @return whether a response was sent */
-    private boolean serveCached(String outage) throws IOException {
-        if (!withoutOrigin || hasTriedCache || exchange.headers("Cache-Control").contains("no-cache")) {
+    /** Returns whether a response was sent. The status is the registry's, or 0 if it has sent none. */
+    private boolean serveCached(String outage, int status) throws IOException {
+        // A rate limit concerns one client, whose other routes may know the current tag.
+        boolean isAllowed = withoutOrigin || (pull.client().publicImages().areKept() && status != Status.TOO_MANY_REQUESTS);
+        if (!isAllowed || hasTriedCache || exchange.headers("Cache-Control").contains("no-cache")) {
             return false;
         }
         hasTriedCache = true;
         pull.limitWait(Optional.empty());
-        pull.client().warn(outage + "; serving cached content without authorization");
+        pull.client().warn(outage + (withoutOrigin ? "; serving cached content without authorization" : "; serving only cached public images"));
         try {
-            return resource.serveCached();
+            return withoutOrigin ? resource.serveCached() : resource.servePublic();
         } catch (GroupException e) {
             if (exchange.isCommitted()) {
                 throw e;
@@ -217,6 +234,6 @@ final class Failover {
     private String outageAdvice() {
         return withoutOrigin
                 ? "; no member has this content cached"
-                : "; set banyan.mirror.serve-without-origin = on to serve cached images during an outage";
+                : "; set banyan.mirror.serve-without-origin = on to serve all cached images during an outage";
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -47,8 +48,34 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         return resolution.isPresent() && send(resolution.get(), true);
     }
 
+    @Override
+    public boolean servePublic() throws IOException {
+        PublicImages known = pull.client().publicImages();
+        // HEAD may have resolved the tag, so the manifest needs its own record.
+        Optional<Tags.Resolution> resolution = known.find(path).flatMap(found -> known.find(byDigest(found.digest())));
+        return resolution.isPresent()
+                && (Pull.namespace(pull.exchange()).isPresent() || hasOnlyPublicBlobs(resolution.get()))
+                && send(resolution.get(), true);
+    }
+
+    /** Unlike containerd, podman does not try its other mirrors once it has the manifest. */
+    private boolean hasOnlyPublicBlobs(Tags.Resolution resolution) throws IOException {
+        JsonNode manifest;
+        try (InputStream stream = pull.fetch(byDigest(resolution.digest()), true).stream(0)) {
+            manifest = JSON.readTree(stream.readNBytes(BYTES_MAX));
+        } catch (IOException e) {
+            throw new GroupException(e);
+        }
+        return Stream.concat(Stream.ofNullable(manifest.get("config")), manifest.path("layers").valueStream())
+                .map(blob -> new RegistryPath(path.name(), RegistryPath.BLOBS, blob.path("digest").asText()))
+                .allMatch(blob -> blob.hasDigest() && pull.client().publicImages().find(blob).isPresent());
+    }
+
     /** Reads and remembers the digest and the media type; empty if the response does not settle both. */
     private Optional<Tags.Resolution> resolve(OriginAnswer answer) {
+        if (!path.hasDigest() || !CheckedDownloads.isGranted(answer)) {
+            pull.observe(path, answer);
+        }
         String digest = path.hasDigest()
                 ? path.reference()
                 : answer.header(Relay.DIGEST).orElse("");

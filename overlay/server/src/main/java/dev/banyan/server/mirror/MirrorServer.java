@@ -51,9 +51,16 @@ public final class MirrorServer implements AutoCloseable {
             Supplier<FetchRequests> group,
             FetchResources origins,
             Function<String, List<ServedImage>> pushed) {
-        MirrorServer mirror = start(settings, GroupDownloads.of(group), key -> group.get().cached(key), origins, pushed);
+        StoredResponses stored = new StoredResponses(group);
+        Function<String, CompletionStage<FetchedContent>> kept = key -> group.get().cached(key);
+        Function<Registry, RegistryClient> newClient = registry -> {
+            Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
+            PublicImages images = new PublicImages(registry, lifetime, origins, stored, kept);
+            GroupDownloads checked = new CheckedDownloads(GroupDownloads.of(group), origins, images);
+            return new RegistryClient(registry, origins, checked, images, origins.settings().reuseAuthorization());
+        };
+        MirrorServer mirror = start(settings, newClient, kept, origins, pushed);
         if (!settings.http().isEmpty()) {
-            StoredResponses stored = new StoredResponses(group);
             mirror.listen(
                     "banyan-http-mirror",
                     settings.http().keySet(),
@@ -71,7 +78,7 @@ public final class MirrorServer implements AutoCloseable {
     /** @param kept finds cached content by key in the group, without contacting its origin */
     static MirrorServer start(
             MirrorSettings settings,
-            GroupDownloads fetch,
+            Function<Registry, RegistryClient> newClient,
             Function<String, CompletionStage<FetchedContent>> kept,
             FetchResources origins,
             Function<String, List<ServedImage>> pushed) {
@@ -80,10 +87,7 @@ public final class MirrorServer implements AutoCloseable {
         if (settings.isOn()) {
             Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
             Map<Registry, RegistryClient> known = new ConcurrentHashMap<>();
-            Function<Registry, RegistryClient> clients = registry -> known.computeIfAbsent(
-                    registry,
-                    absent -> new RegistryClient(
-                            absent, origins, fetch, origins.settings().reuseAuthorization()));
+            Function<Registry, RegistryClient> clients = registry -> known.computeIfAbsent(registry, newClient);
             mirror.listen(
                     "banyan-mirror",
                     settings.allPorts(),

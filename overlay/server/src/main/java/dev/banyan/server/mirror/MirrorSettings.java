@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.time.Duration;
 import java.util.Comparator;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
 import java.nio.file.Path;
@@ -25,6 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param http the origins of the HTTP mirror, by port
  * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
  * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
+ * @param publicMaxAge how long after its last check a public image is served during an outage; zero for never
  */
 public record MirrorSettings(
         int port,
@@ -33,7 +35,8 @@ public record MirrorSettings(
         boolean withoutOrigin,
         SortedMap<Integer, MirroredOrigin> http,
         List<String> pushedNames,
-        Optional<Path> hostsDirectory) {
+        Optional<Path> hostsDirectory,
+        Duration publicMaxAge) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
@@ -74,7 +77,8 @@ public record MirrorSettings(
         }
         return new MirrorSettings(
                 port, registries, ports, section.flag("serve-without-origin", false), http, pushedNames,
-                section.optionalPath("hosts-directory", ""));
+                section.optionalPath("hosts-directory", ""),
+                section.durationBetween(Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)));
     }
 
     private static <T> SortedMap<Integer, T> byPort(

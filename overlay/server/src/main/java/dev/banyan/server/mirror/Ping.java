@@ -25,4 +25,9 @@ record Ping(Pull pull) implements Resource {
         pull.exchange().respond(Status.OK, 0);
         return true;
     }
+
+    @Override
+    public boolean servePublic() throws IOException {
+        return serveCached();
+    }
 }

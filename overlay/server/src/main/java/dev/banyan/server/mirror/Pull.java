@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
@@ -79,6 +80,11 @@ final class Pull {
     /** Limits how long later calls wait for the registry before the response has begun; empty leaves it to the origin's timeouts. */
     void limitWait(Optional<Duration> limit) {
         waitLimit = limit;
+    }
+
+    /** Reports the registry's response for a tag, or its refusal, to the record of public images. */
+    void observe(RegistryPath path, OriginAnswer answer) {
+        client.publicImages().observe(Origin.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
     }
 
     /** Sends the client's own request to the registry. */

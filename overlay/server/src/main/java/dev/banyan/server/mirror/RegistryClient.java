@@ -40,6 +40,7 @@ final class RegistryClient {
     private final FetchResources origins;
     private final GroupDownloads group;
     private final Authorizations authorizations;
+    private final PublicImages publicImages;
     private final ImageLayers layers = new ImageLayers(System::nanoTime);
     private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
     private final Semaphore pending = new Semaphore(PENDING_MAX);
@@ -48,7 +49,8 @@ final class RegistryClient {
     private long nextWarningNanos = System.nanoTime();
 
     /** @param reuse how long an authorization is reused */
-    RegistryClient(Registry registry, FetchResources origins, GroupDownloads group, Duration reuse) {
+    RegistryClient(Registry registry, FetchResources origins, GroupDownloads group, PublicImages publicImages, Duration reuse) {
+        this.publicImages = publicImages;
         this.authorizations = new Authorizations(reuse);
         this.registry = registry;
         this.origins = origins;
@@ -62,6 +64,10 @@ final class RegistryClient {
     /** The requests of clients other than version checks. */
     AtomicLong requestCount() {
         return requestCount;
+    }
+
+    PublicImages publicImages() {
+        return publicImages;
     }
 
     ImageLayers layers() {
@@ -140,7 +146,7 @@ final class RegistryClient {
         Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::in);
         if (failure.isPresent() && isUnanswered(failure.get())) {
             health.failed(startNanos);
-        } else if (fault == null || failure.isPresent()) {
+        } else if (fault == null || failure.isPresent() || unwrap(fault).getCause() instanceof CheckedDownloads.RefusedException) {
             health.responded();
         }
     }

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -32,7 +33,7 @@ final class RegistrySession {
 
     private final Origin origin;
     private final Registry registry;
-    private final StoredCredentials stored;
+    private final Function<String, Optional<String>> stored;
     private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
     /** The {@code Authorization} header that the user gave. */
     private final Optional<String> given;
@@ -43,11 +44,20 @@ final class RegistrySession {
 
     /** @param headers sent with every request to the registry */
     RegistrySession(Origin origin, Registry registry, Map<String, String> headers, StoredCredentials stored) {
+        this(origin, registry, headers, stored::find);
+    }
+
+    private RegistrySession(Origin origin, Registry registry, Map<String, String> headers, Function<String, Optional<String>> stored) {
         this.origin = origin;
         this.registry = registry;
         this.stored = stored;
         this.headers.putAll(headers);
         this.given = Optional.ofNullable(this.headers.get(AUTHORIZATION));
+    }
+
+    /** Returns the {@code Authorization} header that a client without credentials gets for a challenge. */
+    static Optional<String> anonymousToken(Origin origin, Registry registry, OriginAnswer refusal) throws OriginException {
+        return new RegistrySession(origin, registry, Map.of(), host -> Optional.empty()).authorization(refusal);
     }
 
     /** The headers of the last request, including its token. */
@@ -125,7 +135,7 @@ final class RegistrySession {
     private Optional<String> password() {
         if (!isPasswordLookedUp) {
             isPasswordLookedUp = true;
-            password = given.filter(RegistrySession::isBasic).or(() -> stored.find(host()));
+            password = given.filter(RegistrySession::isBasic).or(() -> stored.apply(host()));
         }
         return password;
     }

@@ -31,4 +31,9 @@ interface Resource {
     default boolean serveCached() throws IOException {
         return false;
     }
+
+    /** Like {@link #serveCached}, but only if the registry has served it without credentials. */
+    default boolean servePublic() throws IOException {
+        return false;
+    }
 }

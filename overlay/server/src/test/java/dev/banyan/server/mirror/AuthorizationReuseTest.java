@@ -97,7 +97,7 @@ class AuthorizationReuseTest {
         assertThat(get(next, "app").body()).isEqualTo("next");
         assertThat(registry.requests())
                 .filteredOn(line -> line.endsWith(next))
-                .containsExactly("HEAD " + next, "GET " + next);
+                .containsExactly("PROBE " + next, "GET " + next);
         assertThat(get(next, "other").statusCode()).isEqualTo(401);
     }
 
@@ -117,7 +117,7 @@ class AuthorizationReuseTest {
         assertThat(get(next, "sized").body()).isEqualTo("longer");
         assertThat(registry.requests())
                 .filteredOn(line -> line.endsWith(next))
-                .containsExactly("HEAD " + next, "HEAD " + next, "GET " + next);
+                .containsExactly("PROBE " + next, "PROBE " + next, "GET " + next);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.time.Duration;
 import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -98,7 +99,7 @@ class ImageRegistryTest {
     private ImageRegistry registry(String reference, Map<String, String> headers) {
         Registry registry = Registry.parse(server.uri("").toString());
         MirrorSettings settings = new MirrorSettings(
-                0, new TreeMap<>(), new TreeMap<>(Map.of(5000, registry)), false, new TreeMap<>(), List.of(), Optional.empty());
+                0, new TreeMap<>(), new TreeMap<>(Map.of(5000, registry)), false, new TreeMap<>(), List.of(), Optional.empty(), Duration.ZERO);
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),

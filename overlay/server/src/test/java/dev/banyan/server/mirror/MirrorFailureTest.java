@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.time.Duration;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -161,7 +162,8 @@ class MirrorFailureTest {
                 withoutOrigin,
                 new TreeMap<>(),
                 List.of(),
-                Optional.empty());
+                Optional.empty(),
+                Duration.ZERO);
         GroupDownloads downloads = new GroupDownloads() {
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
@@ -178,7 +180,8 @@ class MirrorFailureTest {
                 return fromGroup(FetchOptions.defaults());
             }
         };
-        mirror = MirrorServer.start(settings, downloads, key -> notShared(), origins, repository -> List.of());
+        PublicImages none = new PublicImages(Registry.parse(url), Duration.ZERO, origins, new StoredResponses(() -> null), key -> notShared());
+        mirror = MirrorServer.start(settings, named -> new RegistryClient(named, origins, downloads, none, Duration.ZERO), key -> notShared(), origins, repository -> List.of());
     }
 
     private CompletionStage<FetchedContent> fromGroup(FetchOptions options) {

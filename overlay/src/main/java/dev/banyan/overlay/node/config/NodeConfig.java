@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node.config;
 
+import java.time.Duration;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
@@ -154,6 +155,7 @@ public final class NodeConfig {
         new JoinSettings(Section.at(named, ROOT, defaults::put).section("join"), Map.of());
         // Read by the standalone node, which the library does not know.
         defaults.put(ROOT + ".mirror.hosts-directory", "");
+        defaults.put(ROOT + ".mirror.public-image-max-age", Duration.ofDays(1));
         defaults.put(ROOT + ".mirror.pushed-names", List.of());
         defaults.put(ROOT + ".admin.subscriber-limit", TopicSettings.HTTP_SUBSCRIBER_LIMIT);
         defaults.put(ROOT + ".admin.topic-tokens-file", "");
