@@ -93,6 +93,7 @@ public final class Doctor {
         openFiles(settings, running);
         boolean free = running.isEmpty() && hosts && ports(settings, admin);
         running.ifPresent(this::node);
+        findings.addAll(MirrorCheck.run(ServerSettings.from(asked).mirror(), running.isPresent()));
         running.map(NodeStatus::deployments).map(DeploymentCheck::run).ifPresent(findings::addAll);
         findings.addAll(IssuerCheck.run(banyan, settings, running));
         running.filter(status -> !isEdge)

@@ -6,6 +6,9 @@ import java.net.URI;
 
 /** The version check at {@code /v2/}, from which clients learn how to authenticate. */
 record Ping(Pull pull) implements Resource {
+    /** The response header that counts the other requests for this registry since the node started. */
+    static final String REQUEST_COUNT = "Banyan-Request-Count";
+
     @Override
     public URI uri() {
         return pull.registry().ping();
@@ -21,5 +24,10 @@ record Ping(Pull pull) implements Resource {
         pull.exchange().responseHeaders().set("Content-Type", "application/json");
         pull.exchange().respond(Status.OK, 0);
         return true;
+    }
+
+    @Override
+    public boolean servePublic() throws IOException {
+        return serveCached();
     }
 }

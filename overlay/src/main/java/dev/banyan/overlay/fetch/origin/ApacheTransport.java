@@ -189,7 +189,8 @@ final class ApacheTransport implements HttpTransport {
         var unused = answered.orTimeout(timeout.plus(CONNECTING_MAX).toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(late -> request.cancel());
         try {
-            ClassicHttpResponse response = client.executeOpen(host(url), request, context(route));
+            HttpClientContext context = context(route);
+            ClassicHttpResponse response = client.executeOpen(host(url), request, context);
             HttpClientConnection connection = exchange.connection;
             if (connection == null
                     || (route.httpProxy().isPresent()
@@ -202,6 +203,7 @@ final class ApacheTransport implements HttpTransport {
                 lines.computeIfAbsent(header.getName(), name -> new ArrayList<>())
                         .add(header.getValue() == null ? "" : header.getValue());
             }
+            OriginTrust.markIfAuthenticated(context.getSSLSession(), lines);
             return new Response(
                     response.getCode(), lines, new ResponseBody(url, request, response.getEntity(), connection));
         } catch (OriginException e) {
