@@ -12,6 +12,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferResult;
+import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.ContentCache;
@@ -311,6 +312,24 @@ class FetchOnNodesTest {
                     .isEqualTo(1);
             assertThat(fetch(party, "c", server.uri("/model")).from()).isEqualTo(FetchedContent.From.STORE);
             assertThat(fetch(party, "b", server.uri("/model")).from()).isNotEqualTo(FetchedContent.From.STORE);
+        }
+    }
+
+    @Test
+    void aPreloadTakesContentWhoseOfferHasEndedFromTheCacheOfAnotherMember() throws Exception {
+        try (WebServer server = new WebServer().file("/model", content(500_000), "\"1\"");
+                Nodes nodes = new Nodes(directory)
+                        .startAll(NAMES, settings -> withStore(settings).with("banyan.bulk.keep", "2s"))) {
+            Nodes.Party party = nodes.party("g");
+            read(nodes, "a", fetch(party, "a", server.uri("/model"))).join();
+            await().atMost(SOON)
+                    .until(() -> party.at("a").transfers().stream()
+                            .allMatch(transfer -> transfer.state() == TransferStatus.State.ENDED));
+
+            preload(party, "b", server.uri("/model"), SendOptions.defaults());
+
+            assertThat(fetch(party, "c", server.uri("/model")).from()).isEqualTo(FetchedContent.From.STORE);
+            assertThat(server.requests()).containsOnlyOnce("GET /model");
         }
     }
 
