@@ -1,6 +1,7 @@
 package dev.banyan.server.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
@@ -87,10 +88,11 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
-            // Clients that allow an insecure server try TLS first, and fall back only when the connection closes.
+            // Clients that allow an insecure server try TLS first, and containerd falls back only after an HTTP response.
             if (isFirst && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
                 bytes.release();
-                channel.close();
+                context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), "HTTP/1.1 400 Bad Request\r\n\r\n"))
+                        .addListener(written -> channel.close());
                 return;
             }
             isFirst = false;

@@ -112,7 +112,7 @@ class HttpServerTest {
     @Test
     void closesOnATlsHelloWithoutWaiting() throws IOException {
         start(GENEROUS, ECHO);
-        assertThat(untilClosed(send("\u0016\u0003\u0001"))).isEmpty();
+        assertThat(untilClosed(send("\u0016\u0003\u0001"))).isEqualTo("HTTP/1.1 400 Bad Request\r\n\r\n");
     }
 
     @Test
