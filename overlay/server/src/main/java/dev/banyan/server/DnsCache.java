@@ -1,8 +1,8 @@
 package dev.banyan.server;
 
+import java.security.Security;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import java.security.Security;
 
 /** Shortens the JVM's DNS cache, so that a peer with a new IP address is reached sooner. The library leaves this to its application. */
 final class DnsCache {

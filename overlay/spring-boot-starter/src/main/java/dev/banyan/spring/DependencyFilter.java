@@ -1,9 +1,9 @@
 package dev.banyan.spring;
 
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
 import io.netty.util.Version;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanClassLoaderAware;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.beans.factory.BeanFactoryAware;
@@ -29,8 +29,16 @@ final class DependencyFilter
             "org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration";
 
     private static final Set<String> OWN_NETTY_MODULES = Set.of(
-            "netty-buffer", "netty-codec", "netty-codec-base", "netty-common", "netty-handler", "netty-resolver", "netty-transport",
-            "netty-transport-classes-epoll", "netty-transport-native-epoll", "netty-transport-native-unix-common");
+            "netty-buffer",
+            "netty-codec",
+            "netty-codec-base",
+            "netty-common",
+            "netty-handler",
+            "netty-resolver",
+            "netty-transport",
+            "netty-transport-classes-epoll",
+            "netty-transport-native-epoll",
+            "netty-transport-native-unix-common");
 
     /** Spring Boot's support for Jackson 2 brings the first two. */
     private static final List<String> OTHER_JACKSON_2_MODULES = List.of(
@@ -53,7 +61,8 @@ final class DependencyFilter
             String candidate = candidates[i];
             matches[i] = candidate == null || isWanted(candidate);
             if (!matches[i] && report != null) {
-                report.recordConditionEvaluation(candidate, this, ConditionOutcome.noMatch("only Banyan uses the library"));
+                report.recordConditionEvaluation(
+                        candidate, this, ConditionOutcome.noMatch("only Banyan uses the library"));
             }
         }
         return matches;
@@ -67,12 +76,15 @@ final class DependencyFilter
 
     private boolean isWanted(String candidate) {
         return switch (candidate) {
-            case BOOT_3_NETTY -> isSet("spring.netty.leak-detection")
-                    || !OWN_NETTY_MODULES.containsAll(Version.identify(loader).keySet());
-            case BOOT_4_JACKSON_2 -> isSet("spring.http.converters.preferred-json-mapper")
-                    || isSet("spring.http.codecs.preferred-json-mapper")
-                    || !isPresent("tools.jackson.databind.ObjectMapper")
-                    || OTHER_JACKSON_2_MODULES.stream().anyMatch(this::isPresent);
+            case BOOT_3_NETTY ->
+                isSet("spring.netty.leak-detection")
+                        || !OWN_NETTY_MODULES.containsAll(
+                                Version.identify(loader).keySet());
+            case BOOT_4_JACKSON_2 ->
+                isSet("spring.http.converters.preferred-json-mapper")
+                        || isSet("spring.http.codecs.preferred-json-mapper")
+                        || !isPresent("tools.jackson.databind.ObjectMapper")
+                        || OTHER_JACKSON_2_MODULES.stream().anyMatch(this::isPresent);
             default -> true;
         };
     }

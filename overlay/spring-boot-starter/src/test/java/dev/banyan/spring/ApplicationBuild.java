@@ -1,20 +1,21 @@
 package dev.banyan.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.io.IOException;
-import dev.banyan.tree.protocol.NodeId;
-import java.util.stream.Collectors;
-import dev.banyan.overlay.status.BuildVersion;
-import java.nio.file.Files;
+
 import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.tree.protocol.NodeId;
+import java.io.File;
+import java.io.IOException;
+import java.net.URISyntaxException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.io.File;
-import java.net.URISyntaxException;
-import java.nio.file.StandardCopyOption;
 import java.util.spi.ToolProvider;
+import java.util.stream.Collectors;
 
 /** Resolves the class paths of applications with Maven, from a private repository that contains this build's jars and POMs. */
 final class ApplicationBuild {
@@ -37,7 +38,8 @@ final class ApplicationBuild {
                   <artifactId>%s</artifactId>
                   <dependencies>%s</dependencies>
                 </project>
-                """.formatted(boot, name, artifacts.stream().map(ApplicationBuild::dependency).collect(Collectors.joining())));
+                """.formatted(
+                boot, name, artifacts.stream().map(ApplicationBuild::dependency).collect(Collectors.joining())));
     }
 
     private static String dependency(String artifact) {
@@ -53,7 +55,9 @@ final class ApplicationBuild {
         copyJar(Overlay.class, install("banyan-overlay", ".."));
         String starter = install("banyan-spring-boot-starter", ".").toString();
         String classes = location(BanyanAutoConfiguration.class).toString();
-        assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, "cf", starter, "-C", classes, "."))
+        assertThat(ToolProvider.findFirst("jar")
+                        .orElseThrow()
+                        .run(System.out, System.err, "cf", starter, "-C", classes, "."))
                 .isZero();
         Files.writeString(DIRECTORY.resolve("pom.xml"), """
                 <project>
@@ -62,8 +66,16 @@ final class ApplicationBuild {
                   <modules><module>%s</module></modules>
                 </project>
                 """.formatted(String.join("</module><module>", names)));
-        run(DIRECTORY, List.of("mvn", "-B", "-q", "-T1", "-Dmaven.repo.local=" + REPOSITORY, "-Dmdep.outputFile=class-path",
-                "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"));
+        run(
+                DIRECTORY,
+                List.of(
+                        "mvn",
+                        "-B",
+                        "-q",
+                        "-T1",
+                        "-Dmaven.repo.local=" + REPOSITORY,
+                        "-Dmdep.outputFile=class-path",
+                        "org.apache.maven.plugins:maven-dependency-plugin:3.11.0:build-classpath"));
     }
 
     /** Copies a module's POM, and returns where its jar belongs. */
@@ -75,7 +87,9 @@ final class ApplicationBuild {
     }
 
     private static void copyJar(Class<?> member, Path target) throws Exception {
-        assertThat(location(member)).as("the packaged jar; run the phase verify").isRegularFile();
+        assertThat(location(member))
+                .as("the packaged jar; run the phase verify")
+                .isRegularFile();
         Files.copy(location(member), target, StandardCopyOption.REPLACE_EXISTING);
     }
 
@@ -91,7 +105,9 @@ final class ApplicationBuild {
                 "-XX:TieredStopAtLevel=1",
                 "-XX:+UseSerialGC",
                 "-cp",
-                location(ProbeApplication.class) + File.pathSeparator + Files.readString(directory.resolve("class-path")),
+                location(ProbeApplication.class)
+                        + File.pathSeparator
+                        + Files.readString(directory.resolve("class-path")),
                 ProbeApplication.class.getName()));
         command.addAll(arguments);
         return run(directory, command);

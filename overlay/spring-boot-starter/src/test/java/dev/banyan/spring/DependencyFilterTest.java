@@ -1,6 +1,7 @@
 package dev.banyan.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.springframework.core.env.MapPropertySource;
@@ -17,8 +18,10 @@ class DependencyFilterTest {
 
     @Test
     void nettyIsConfiguredOnlyOnRequest() {
-        assertThat(match(Map.of(), DependencyFilter.BOOT_3_NETTY, null, "other")).containsExactly(false, true, true);
-        assertThat(match(Map.of("spring.netty.leak-detection", "paranoid"), DependencyFilter.BOOT_3_NETTY)).containsExactly(true);
+        assertThat(match(Map.of(), DependencyFilter.BOOT_3_NETTY, null, "other"))
+                .containsExactly(false, true, true);
+        assertThat(match(Map.of("spring.netty.leak-detection", "paranoid"), DependencyFilter.BOOT_3_NETTY))
+                .containsExactly(true);
     }
 
     @Test

@@ -1,24 +1,24 @@
 package dev.banyan.spring;
 
-import java.util.ArrayList;
-import java.util.Optional;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
-import dev.banyan.overlay.TopicCodec;
-import java.time.Instant;
-import dev.banyan.overlay.Group;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.TopicCodec;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.net.URI;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.springframework.beans.DirectFieldAccessor;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionEvaluationReport;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.util.ClassUtils;
-import com.fasterxml.jackson.databind.ObjectMapper;
 
 /** The application of {@link UnchangedApplicationTest}. It prints what Spring has selected, by reflection, to run on any version. */
 @EnableAutoConfiguration
@@ -114,11 +114,15 @@ public class ProbeApplication {
         record Price(Instant at, Optional<String> note, double amount) {}
 
         static void use(ConfigurableApplicationContext context, URI url) throws IOException {
-            context.getBean(Group.class).fetch(url, FetchOptions.defaults()).toCompletableFuture().join();
+            context.getBean(Group.class)
+                    .fetch(url, FetchOptions.defaults())
+                    .toCompletableFuture()
+                    .join();
             TopicCodec<Price> codec = TopicCodec.cbor(Price.class);
             System.out.println(codec.decode(codec.encode(new Price(Instant.EPOCH, Optional.of("net"), 1.5))));
             System.out.println("Scala: "
-                    + StandardCharsets.UTF_8.decode(TopicCodec.json(Object.class).encode(scala.Option.apply(7))));
+                    + StandardCharsets.UTF_8.decode(
+                            TopicCodec.json(Object.class).encode(scala.Option.apply(7))));
         }
     }
 }

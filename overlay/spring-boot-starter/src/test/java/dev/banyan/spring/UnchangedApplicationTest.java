@@ -1,18 +1,19 @@
 package dev.banyan.spring;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Stream;
-import java.util.List;
-import org.junit.jupiter.api.Tag;
+
 import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -35,7 +36,9 @@ class UnchangedApplicationTest {
 
         List<String> artifacts(String... others) {
             Stream<String> own = Stream.of(starters.split("-", -1)).map(name -> "spring-boot-starter-" + name);
-            return Stream.of(Stream.of("spring-boot-starter"), own, Stream.of(others)).flatMap(names -> names).toList();
+            return Stream.of(Stream.of("spring-boot-starter"), own, Stream.of(others))
+                    .flatMap(names -> names)
+                    .toList();
         }
     }
 
@@ -94,17 +97,20 @@ class UnchangedApplicationTest {
         assertThat(added)
                 .filteredOn(fact -> !fact.contains(".JacksonAutoConfiguration"))
                 .map(fact -> fact.substring(ProbeApplication.FACT.length()))
-                .containsExactlyInAnyOrder("bean jsonComponentModule", "bean jsonMixinModule", "bean jsonMixinModuleEntries");
+                .containsExactlyInAnyOrder(
+                        "bean jsonComponentModule", "bean jsonMixinModule", "bean jsonMixinModuleEntries");
     }
 
     private String probe(String name) throws Exception {
-        return BUILD.probe(name, List.of(
-                "http://127.0.0.1:" + origin.getAddress().getPort() + "/file",
-                "--server.address=127.0.0.1",
-                "--server.port=0",
-                "--banyan.name=probe",
-                "--banyan.state-directory=" + directory.resolve("state"),
-                "--banyan.origin.directory=" + directory.resolve("cache")));
+        return BUILD.probe(
+                name,
+                List.of(
+                        "http://127.0.0.1:" + origin.getAddress().getPort() + "/file",
+                        "--server.address=127.0.0.1",
+                        "--server.port=0",
+                        "--banyan.name=probe",
+                        "--banyan.state-directory=" + directory.resolve("state"),
+                        "--banyan.origin.directory=" + directory.resolve("cache")));
     }
 
     private static List<String> facts(String output) {

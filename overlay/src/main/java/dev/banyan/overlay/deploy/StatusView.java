@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import dev.banyan.overlay.text.ProgramOutput;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
@@ -13,6 +12,7 @@ import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.deploy.core.Targets;
+import dev.banyan.overlay.text.ProgramOutput;
 import dev.banyan.tree.config.Durations;
 import java.time.Instant;
 import java.util.List;
@@ -152,9 +152,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         String failed = progress.failures().stream()
                 .findFirst()
                 .map(first -> first.member() + ": " + first.detail()
-                        + (first.output().isEmpty()
-                                ? ""
-                                : ": " + ProgramOutput.inOneLine(first.output())))
+                        + (first.output().isEmpty() ? "" : ": " + ProgramOutput.inOneLine(first.output())))
                 .orElse("");
         return switch (generation.phase()) {
             case UNREACHABLE ->

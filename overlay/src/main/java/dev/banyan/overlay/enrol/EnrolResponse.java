@@ -1,9 +1,9 @@
 package dev.banyan.overlay.enrol;
 
-import java.io.IOException;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.security.Certificates;
+import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
@@ -40,7 +40,8 @@ public sealed interface EnrolResponse {
         /** Verifies the certificate against the CAs that came with it, which issuers of earlier releases omit to do. */
         void requireAnchored() throws IOException {
             if (!Certificates.isAnchored(chain, trusted)) {
-                throw new IOException("the issued certificate does not verify against the issuer's CA; upgrade the issuer");
+                throw new IOException(
+                        "the issued certificate does not verify against the issuer's CA; upgrade the issuer");
             }
         }
     }

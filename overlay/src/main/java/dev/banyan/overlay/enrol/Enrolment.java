@@ -1,13 +1,13 @@
 package dev.banyan.overlay.enrol;
 
-import dev.banyan.overlay.security.ForeignAuthority;
-import com.typesafe.config.ConfigException;
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.security.ForeignAuthority;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.security.SecuritySettings;
@@ -80,9 +80,10 @@ public final class Enrolment {
             JoinToken token = join.token();
             return identity.issuer()
                     .filter(known -> !known.keyId().equals(token.issuer().keyId()))
-                    .map(known -> "its join " + token + " is from another issuer than its stored identity, which it keeps;"
-                            + " if the cluster was set up again, " + ForeignAuthority.remedy(identity.path())
-                            + "; otherwise remove the token from the configuration");
+                    .map(known ->
+                            "its join " + token + " is from another issuer than its stored identity, which it keeps;"
+                                    + " if the cluster was set up again, " + ForeignAuthority.remedy(identity.path())
+                                    + "; otherwise remove the token from the configuration");
         } catch (IOException | ConfigException e) {
             // A node that has joined does not depend on its token, and renewal reports an unreadable identity.
             return Optional.empty();

@@ -332,8 +332,7 @@ public final class FetchRequests {
         return noRoom;
     }
 
-    private <T> T onLoop(Consumer<CompletableFuture<T>> how)
-            throws SharedCopy.Failure {
+    private <T> T onLoop(Consumer<CompletableFuture<T>> how) throws SharedCopy.Failure {
         try {
             return group.ask(how).join();
         } catch (CompletionException e) {

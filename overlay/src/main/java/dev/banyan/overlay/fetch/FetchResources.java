@@ -87,7 +87,8 @@ public final class FetchResources implements AutoCloseable {
     /** Returns whether the node may authenticate to this server with a certificate. Blocking. */
     public boolean hasClientCertificate(HttpUrl server) {
         return !settings.tls().of(server).and(registryTls.of(server)).clients().isEmpty()
-                || (server.isSecure() && !System.getProperty("javax.net.ssl.keyStore", "").isEmpty());
+                || (server.isSecure()
+                        && !System.getProperty("javax.net.ssl.keyStore", "").isEmpty());
     }
 
     public OriginSettings settings() {

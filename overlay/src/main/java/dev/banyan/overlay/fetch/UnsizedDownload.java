@@ -139,8 +139,26 @@ final class UnsizedDownload {
     TransferStatus status(TransferId id) {
         long bytes = receivedBytes;
         return new TransferStatus(
-                id.toString(), id.source(), content.request().name(), bytes, bytes, 0, TransferStatus.State.RECEIVING,
-                0, 0, 0, 0, 0, 0, Duration.ZERO, "", Optional.empty(), Optional.empty(), false, true, Optional.empty());
+                id.toString(),
+                id.source(),
+                content.request().name(),
+                bytes,
+                bytes,
+                0,
+                TransferStatus.State.RECEIVING,
+                0,
+                0,
+                0,
+                0,
+                0,
+                0,
+                Duration.ZERO,
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                true,
+                Optional.empty());
     }
 
     /** Stops the download. Any thread; never blocks. */

@@ -422,7 +422,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
             Optional<String> foreign = runtime.tls().filter(own -> dialled).flatMap(own -> own.foreignAuthority(cause));
             stage.fault(
                     LinkReason.TLS_FAILED,
-                    foreign.orElse(NodeTls.reason(cause) + "; each node needs a valid certificate from a CA that the other node trusts"
+                    foreign.orElse(NodeTls.reason(cause)
+                            + "; each node needs a valid certificate from a CA that the other node trusts"
                             + " (banyan.security)"));
         }
     }

@@ -1,8 +1,5 @@
 package dev.banyan.overlay.membership;
 
-import dev.banyan.overlay.membership.core.PortState;
-import java.util.function.Function;
-import java.net.Socket;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.banyan.overlay.membership.core.ClusterPeer;
 import dev.banyan.overlay.membership.core.ClusterPicture;
@@ -10,8 +7,10 @@ import dev.banyan.overlay.membership.core.ClusterSize;
 import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.overlay.membership.core.MembershipCore;
 import dev.banyan.overlay.membership.core.MembershipEffect;
+import dev.banyan.overlay.membership.core.PortState;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.WireVersions;
+import java.net.Socket;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.time.Duration;
@@ -23,6 +22,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.StreamSupport;
@@ -181,7 +181,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param tls as for {@link SeedCheck#look}
      */
     public record Wiring(
-            MembershipCore core, CoreNodes coreNodes, Consumer<MembershipEffect> host, LongSupplier nanoClock, Optional<Function<Socket, Optional<String>>> tls) {}
+            MembershipCore core,
+            CoreNodes coreNodes,
+            Consumer<MembershipEffect> host,
+            LongSupplier nanoClock,
+            Optional<Function<Socket, Optional<String>>> tls) {}
 
     /** Name of the actor below the guardian, by which others probe it. */
     public static final String ACTOR_NAME = "membership";
@@ -590,8 +594,11 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         public void look(MembershipEffect.Look effect) {
             String transport = getContext().getSystem().settings().config().getString("pekko.remote.artery.transport");
             for (String address : effect.addresses()) {
-                later(() -> new Looked(address, ControlPort.obstacle(address, transport.equals("tls-tcp"))
-                        .or(() -> wiring.tls().flatMap(handshake -> ControlPort.distrust(address, handshake)))));
+                later(() -> new Looked(
+                        address,
+                        ControlPort.obstacle(address, transport.equals("tls-tcp"))
+                                .or(() ->
+                                        wiring.tls().flatMap(handshake -> ControlPort.distrust(address, handshake)))));
             }
         }
 

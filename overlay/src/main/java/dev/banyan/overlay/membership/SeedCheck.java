@@ -147,8 +147,9 @@ public final class SeedCheck {
         long turns = PATIENCE.dividedBy(HAIL_EVERY);
         for (int turn = 0; turn < turns && !answers.containsKey(place); turn++) {
             there.tell(probe);
-            Optional<String> distrust =
-                    turn == PROBE_TURN ? tls.flatMap(handshake -> ControlPort.distrust(place, handshake)) : Optional.empty();
+            Optional<String> distrust = turn == PROBE_TURN
+                    ? tls.flatMap(handshake -> ControlPort.distrust(place, handshake))
+                    : Optional.empty();
             distrust.ifPresent(why -> answers.putIfAbsent(place, Seen.of(place, Outcome.DISTRUSTED, why)));
             LockSupport.parkNanos(HAIL_EVERY.toNanos());
         }

@@ -39,8 +39,9 @@ public record Expiry(String subject, Instant since, Instant at) {
         Comparator<X509Certificate> byEnd = Comparator.comparing(X509Certificate::getNotAfter);
         for (int length = 1; ; length++) {
             X509Certificate last = chain.get(length - 1);
-            Optional<X509Certificate> authority =
-                    trusted.stream().filter(ca -> CertificateChain.hasIssued(ca, last)).max(byEnd);
+            Optional<X509Certificate> authority = trusted.stream()
+                    .filter(ca -> CertificateChain.hasIssued(ca, last))
+                    .max(byEnd);
             if (authority.isPresent() || length == chain.size()) {
                 return new NodeTls.Ends(
                         of(Collections.min(chain.subList(0, length), byEnd)), authority.map(Expiry::of));

@@ -24,7 +24,8 @@ public final class ForeignAuthority {
             if (cause instanceof CertPathBuilderException
                     || (cause instanceof CertPathValidatorException invalid
                             && (invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
-                                    || invalid.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE))) {
+                                    || invalid.getReason()
+                                            == CertPathValidatorException.BasicReason.INVALID_SIGNATURE))) {
                 return true;
             }
             cause = cause.getCause();

@@ -125,13 +125,15 @@ public final class NodeTls implements AutoCloseable {
      * @return why the two nodes do not accept each other's certificates; empty if they do, or if the cause is another
      */
     public Optional<String> distrust(Socket socket) {
-        return TrustProbe.distrust(((JdkSslContext) present().control().dialling()).context(), socket, this::foreignAuthority);
+        return TrustProbe.distrust(
+                ((JdkSslContext) present().control().dialling()).context(), socket, this::foreignAuthority);
     }
 
     /** Returns the explanation and the remedy if a handshake has failed because this node does not trust the CA of the node that it dialled. */
     public Optional<String> foreignAuthority(Throwable failure) {
         return ForeignAuthority.isCauseOf(failure)
-                ? Optional.of(ForeignAuthority.explanation(present().credentials().trustedFile()))
+                ? Optional.of(
+                        ForeignAuthority.explanation(present().credentials().trustedFile()))
                 : Optional.empty();
     }
 

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.security;
 
-import java.util.function.Function;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.SocketException;
 import java.security.cert.CertificateException;
 import java.util.Optional;
+import java.util.function.Function;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
@@ -17,7 +17,8 @@ final class TrustProbe {
 
     private TrustProbe() {}
 
-    static Optional<String> distrust(SSLContext own, Socket connected, Function<Throwable, Optional<String>> foreignAuthority) {
+    static Optional<String> distrust(
+            SSLContext own, Socket connected, Function<Throwable, Optional<String>> foreignAuthority) {
         boolean trusted = false;
         try (connected;
                 SSLSocket socket =

@@ -2,6 +2,7 @@ package dev.banyan.overlay.text;
 
 import java.util.List;
 import java.util.stream.Collectors;
+
 /** Quotes the output of a failed hook or health check. */
 public final class ProgramOutput {
     private ProgramOutput() {}

@@ -1,12 +1,13 @@
 package dev.banyan.overlay.membership;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.membership.core.PortState;
 import java.io.IOException;
-import dev.banyan.overlay.FreePorts;
-import org.junit.jupiter.api.Test;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import org.junit.jupiter.api.Test;
 
 class ControlPortTest {
     @Test
@@ -14,7 +15,8 @@ class ControlPortTest {
         int port = FreePorts.next();
         assertThat(ControlPort.state("localhost:" + port)).isEqualTo(PortState.CLOSED);
         try (ServerSocket listener = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(ControlPort.state("localhost:" + listener.getLocalPort())).isEqualTo(PortState.OPEN);
+            assertThat(ControlPort.state("localhost:" + listener.getLocalPort()))
+                    .isEqualTo(PortState.OPEN);
         }
     }
 }

@@ -72,13 +72,16 @@ class ClusterStartTest {
         try (Nodes nodes = new Nodes(directory)) {
             nodes.start("a", ClusterStartTest::impatient);
             List<String> seeds = List.of("127.0.0.1:" + stale, nodes.node("a").controlAddress());
-            nodes.start("b", s -> impatient(s)
-                    .withSeeds(seeds)
-                    .with("banyan.control.port", FreePorts.next())
-                    .with("banyan.control.advertised-port", stale));
+            nodes.start(
+                    "b",
+                    s -> impatient(s)
+                            .withSeeds(seeds)
+                            .with("banyan.control.port", FreePorts.next())
+                            .with("banyan.control.advertised-port", stale));
             ClusterView view = await().until(
-                    () -> Nodes.answer(nodes.node("b")::cluster),
-                    v -> v.state() == ClusterView.State.MEMBER || v.detail().contains("founds no cluster yet"));
+                            () -> Nodes.answer(nodes.node("b")::cluster),
+                            v -> v.state() == ClusterView.State.MEMBER
+                                    || v.detail().contains("founds no cluster yet"));
             assertThat(view.state()).isEqualTo(ClusterView.State.JOINING);
         }
     }

@@ -1,8 +1,5 @@
 package dev.banyan.overlay.node;
 
-import java.nio.file.Files;
-import java.util.HexFormat;
-import dev.banyan.overlay.Repository;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.cbor.databind.CBORMapper;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.Repository;
 import dev.banyan.overlay.group.survey.SurveyMail;
 import dev.banyan.overlay.membership.GroupContacts;
 import dev.banyan.overlay.membership.Membership;
@@ -30,6 +28,8 @@ import dev.banyan.tree.protocol.Rank;
 import dev.banyan.tree.protocol.WireVersions;
 import java.io.IOException;
 import java.io.NotSerializableException;
+import java.nio.file.Files;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
@@ -185,8 +185,8 @@ class ControlMessagesTest {
     /** Each line has the serializer's identifier, the manifest and the bytes. */
     @Test
     void mailIsWrittenAndReadAsPekkosJacksonSerializerWroteIt() throws IOException {
-        List<String> lines = Files.readAllLines(
-                Repository.ROOT.resolve("overlay/src/test/resources/control-messages.txt"));
+        List<String> lines =
+                Files.readAllLines(Repository.ROOT.resolve("overlay/src/test/resources/control-messages.txt"));
         assertThat(lines).isNotEmpty().allSatisfy(line -> {
             String[] fields = line.split(" ", -1);
             byte[] bytes = HexFormat.of().parseHex(fields[2]);

@@ -1,18 +1,18 @@
 package dev.banyan.overlay.node;
 
-import org.slf4j.LoggerFactory;
-import ch.qos.logback.core.read.ListAppender;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class DirectMemoryTest {
     private static final long MIB = 1L << 20;
@@ -50,7 +50,8 @@ class DirectMemoryTest {
         try {
             DirectMemory.fit(DEFAULTS, 247 * MIB);
             assertThat(log.list).isEmpty();
-            DirectMemory.fit(ConfigFactory.parseString("banyan.live.memory = 1 GiB").withFallback(DEFAULTS), 247 * MIB);
+            DirectMemory.fit(
+                    ConfigFactory.parseString("banyan.live.memory = 1 GiB").withFallback(DEFAULTS), 247 * MIB);
             assertThat(log.list).singleElement().asString().contains("banyan.live.memory", "MaxDirectMemorySize");
         } finally {
             logger.setLevel(null);

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.FreePorts;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.Group;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;

@@ -294,7 +294,9 @@ class LargeDownloadTest {
 
         server.file("/repaired", large, TAG);
 
-        assertThat(assertGets("a", "/repaired", withDigestOf(large), large).bypassReason().orElseThrow())
+        assertThat(assertGets("a", "/repaired", withDigestOf(large), large)
+                        .bypassReason()
+                        .orElseThrow())
                 .contains("failed the digest check");
     }
 

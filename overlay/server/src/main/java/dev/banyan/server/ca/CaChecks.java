@@ -1,23 +1,24 @@
 package dev.banyan.server.ca;
 
-import java.util.Set;
 import dev.banyan.overlay.security.CertificateChain;
 import java.io.IOException;
-import java.util.List;
-import java.util.ArrayList;
-import java.security.cert.CertificateFactory;
-import java.security.cert.CertPathValidator;
-import java.security.cert.TrustAnchor;
-import java.security.cert.PKIXParameters;
-import org.bouncycastle.asn1.x509.GeneralNames;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.NameConstraintValidatorException;
-import org.bouncycastle.asn1.x509.PKIXNameConstraintValidator;
-import org.bouncycastle.asn1.x509.NameConstraints;
-import org.bouncycastle.asn1.x509.Extension;
 import java.security.GeneralSecurityException;
+import java.security.cert.CertPathValidator;
+import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXParameters;
+import java.security.cert.TrustAnchor;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralNames;
+import org.bouncycastle.asn1.x509.NameConstraintValidatorException;
+import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.asn1.x509.PKIXNameConstraintValidator;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+
 /** Checks a CA and what it issues against RFC 5280. The JDK's path validation ignores the extensions of a trust anchor. */
 final class CaChecks {
     private static final int KEY_CERT_SIGN = 5;
@@ -53,8 +54,8 @@ final class CaChecks {
         } catch (NameConstraintValidatorException e) {
             throw unusable(
                     ca,
-                    "its name constraints exclude " + issued.getSubjectX500Principal().getName()
-                            + "; use another node name or CA");
+                    "its name constraints exclude "
+                            + issued.getSubjectX500Principal().getName() + "; use another node name or CA");
         }
     }
 
@@ -85,6 +86,7 @@ final class CaChecks {
     }
 
     private static IOException unusable(X509Certificate ca, String reason) {
-        return new IOException("cannot issue a certificate with " + ca.getSubjectX500Principal().getName() + ": " + reason);
+        return new IOException("cannot issue a certificate with "
+                + ca.getSubjectX500Principal().getName() + ": " + reason);
     }
 }

@@ -1,13 +1,10 @@
 package dev.banyan.server.ca;
 
-import java.io.IOException;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
-import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
-import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import dev.banyan.overlay.security.CertificateChain;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.Revocation;
 import dev.banyan.overlay.security.Signer;
+import java.io.IOException;
 import java.math.BigInteger;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -28,6 +25,7 @@ import java.util.stream.Stream;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
@@ -35,9 +33,11 @@ import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
 import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.CertIOException;
 import org.bouncycastle.cert.X509v3CertificateBuilder;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
+import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
 import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
@@ -173,9 +173,7 @@ public record CertificateAuthority(Signer signer) {
                 signer.key());
         CaChecks.requireIssued(certificate(), issued);
         return Stream.concat(
-                        Stream.of(issued),
-                        signer.chain().stream()
-                                .filter(ca -> !CertificateChain.hasIssued(ca, ca)))
+                        Stream.of(issued), signer.chain().stream().filter(ca -> !CertificateChain.hasIssued(ca, ca)))
                 .toList();
     }
 
@@ -184,7 +182,8 @@ public record CertificateAuthority(Signer signer) {
         SubjectKeyIdentifier own =
                 SubjectKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(certificate()).getExtensions());
         return own == null
-                ? new JcaX509ExtensionUtils().createAuthorityKeyIdentifier(certificate().getPublicKey())
+                ? new JcaX509ExtensionUtils()
+                        .createAuthorityKeyIdentifier(certificate().getPublicKey())
                 : new AuthorityKeyIdentifier(own.getKeyIdentifier());
     }
 

@@ -92,7 +92,10 @@ public final class Console {
 
     /** A console that discards all output. */
     public static Console silent() {
-        return new Console(OutputStream.nullOutputStream(), OutputStream.nullOutputStream(), new Features(false, false, DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
+        return new Console(
+                OutputStream.nullOutputStream(),
+                OutputStream.nullOutputStream(),
+                new Features(false, false, DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
     }
 
     /** The console of this process. */

@@ -546,12 +546,13 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public CompletionStage<Health> health() {
         // In this order, so that the other facts are no older than the admission.
-        return node.cluster().thenCompose(cluster -> group.tree().thenCombine(node.hasResponses(), (tree, responses) -> {
-            List<String> listed = group.lifecycle().session().known().stream()
-                    .map(NodeId::name)
-                    .toList();
-            return readiness.judge(System.nanoTime(), new Readiness.Facts(cluster, tree, listed, responses));
-        }));
+        return node.cluster()
+                .thenCompose(cluster -> group.tree().thenCombine(node.hasResponses(), (tree, responses) -> {
+                    List<String> listed = group.lifecycle().session().known().stream()
+                            .map(NodeId::name)
+                            .toList();
+                    return readiness.judge(System.nanoTime(), new Readiness.Facts(cluster, tree, listed, responses));
+                }));
     }
 
     @Override

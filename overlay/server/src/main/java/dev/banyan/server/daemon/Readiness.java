@@ -1,12 +1,13 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.TreeSnapshot;
+import dev.banyan.server.admin.json.Health;
 import java.time.Duration;
 import java.util.ArrayList;
-import dev.banyan.server.admin.json.Health;
-import org.jspecify.annotations.Nullable;
 import java.util.List;
-import dev.banyan.overlay.TreeSnapshot;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Decides the result of the health check. A core node that has entered its cluster must also have arrived: the members reach it, and its tree
  * is theirs. That is required once for each admission, so that the failure of one node does not make the others unready. Thread-safe.
@@ -43,7 +44,9 @@ final class Readiness {
             admittedNanos = null;
             arrived = false;
         } else if (isEdge) {
-            if (!facts.hasResponses() && tree.parent().isEmpty() && tree.children().isEmpty()) {
+            if (!facts.hasResponses()
+                    && tree.parent().isEmpty()
+                    && tree.children().isEmpty()) {
                 problems.add("no seed responds, and no other member is connected");
             }
         } else if (!arrived) {
@@ -66,7 +69,8 @@ final class Readiness {
     /** Whether the tree of this root lacks the group's oldest core node, or may lack it. */
     private static boolean isSeparate(Facts facts, long memberForNanos) {
         List<String> live = facts.cluster().members().stream()
-                .filter(member -> member.reachable() && List.of("Up", "WeaklyUp").contains(member.status()))
+                .filter(member ->
+                        member.reachable() && List.of("Up", "WeaklyUp").contains(member.status()))
                 .map(ClusterView.Member::name)
                 .toList();
         List<String> listed = facts.listed().stream().filter(live::contains).toList();

@@ -1,6 +1,5 @@
 package dev.banyan.server.daemon;
 
-import java.util.concurrent.CompletionException;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -32,6 +31,7 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -249,9 +249,12 @@ public final class StandaloneNode implements AutoCloseable {
     public Optional<String> obstacle() {
         try {
             return backend.health()
-                    .thenCombine(node.cluster(), (health, cluster) -> health.ok()
-                            ? Optional.<String>empty()
-                            : Optional.of(String.join("; ", health.problems()) + (cluster.detail().isEmpty() ? "" : "; " + cluster.detail())))
+                    .thenCombine(
+                            node.cluster(),
+                            (health, cluster) -> health.ok()
+                                    ? Optional.<String>empty()
+                                    : Optional.of(String.join("; ", health.problems())
+                                            + (cluster.detail().isEmpty() ? "" : "; " + cluster.detail())))
                     .toCompletableFuture()
                     .orTimeout(adminSettings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS)
                     .join();

@@ -1,16 +1,23 @@
 package dev.banyan.server.doctor;
 
 import dev.banyan.overlay.status.NodeStatus;
-import java.util.Objects;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+
 /** Reports the deployments that this node does not run as desired. */
 final class DeploymentCheck {
     private DeploymentCheck() {}
 
     static List<Finding> run(List<NodeStatus.Deployment> deployments) {
         return deployments.stream()
-                .flatMap(one -> fault(one).map(fault -> new Finding("deployment", true, one.name() + " " + fault + "; 'banyan deployments " + one.name() + environmentOption(one) + "' shows the cause")).stream())
+                .flatMap(one -> fault(one)
+                        .map(fault -> new Finding(
+                                "deployment",
+                                true,
+                                one.name() + " " + fault + "; 'banyan deployments " + one.name()
+                                        + environmentOption(one) + "' shows the cause"))
+                        .stream())
                 .toList();
     }
 
@@ -26,7 +33,10 @@ final class DeploymentCheck {
         return switch (deployment.state()) {
             case "FAILED" -> Optional.of("has failed on this host");
             case "DRIFTED" -> Optional.of("has been modified on this host");
-            case "UNCHANGED" -> deployment.behind() ? Optional.of("has been rolled back, but this host has no earlier version") : Optional.empty();
+            case "UNCHANGED" ->
+                deployment.behind()
+                        ? Optional.of("has been rolled back, but this host has no earlier version")
+                        : Optional.empty();
             default -> Optional.empty();
         };
     }

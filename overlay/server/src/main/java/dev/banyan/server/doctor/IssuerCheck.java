@@ -1,9 +1,9 @@
 package dev.banyan.server.doctor;
 
-import dev.banyan.overlay.enrol.EnrolResponse;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.enrol.EnrolException;
+import dev.banyan.overlay.enrol.EnrolResponse;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.IssuerLocation;
@@ -97,7 +97,13 @@ final class IssuerCheck {
                 }
             }
         } catch (EnrolException e) {
-            findings.add(e.kind() == EnrolResponse.Cause.DENIED ? foreignIdentity("the server at its issuer's address has another key", running) : new Finding(CHECK, false, "joins and renewals are waiting, but data is not affected: " + e.getMessage()));
+            findings.add(
+                    e.kind() == EnrolResponse.Cause.DENIED
+                            ? foreignIdentity("the server at its issuer's address has another key", running)
+                            : new Finding(
+                                    CHECK,
+                                    false,
+                                    "joins and renewals are waiting, but data is not affected: " + e.getMessage()));
         } catch (IOException e) {
             findings.add(new Finding(CHECK, true, String.valueOf(e.getMessage())));
         }
@@ -116,8 +122,14 @@ final class IssuerCheck {
 
     /** Only a note while other nodes accept this one, because the cluster may merely have a new issuer. */
     private static Finding foreignIdentity(String evidence, Optional<NodeStatus> running) {
-        boolean isAccepted = running.filter(status -> (status.place().attached() && status.place().parent() != null) || status.membership().members().size() > 1).isPresent();
-        return new Finding("identity", !isAccepted, "the node's identity appears to belong to another cluster: " + evidence
-                + "; if the cluster was set up again, stop the node, run 'banyan node reset', and join with a new token; if the issuer has only moved, run 'banyan join' with a new token");
+        boolean isAccepted = running.filter(
+                        status -> (status.place().attached() && status.place().parent() != null)
+                                || status.membership().members().size() > 1)
+                .isPresent();
+        return new Finding(
+                "identity",
+                !isAccepted,
+                "the node's identity appears to belong to another cluster: " + evidence
+                        + "; if the cluster was set up again, stop the node, run 'banyan node reset', and join with a new token; if the issuer has only moved, run 'banyan join' with a new token");
     }
 }

@@ -1,20 +1,20 @@
 package dev.banyan.server.doctor;
 
-import java.util.ArrayList;
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Optional;
-import java.nio.file.Files;
+import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.server.service.ServiceUnit;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
-import java.util.Set;
-import dev.banyan.server.service.ServiceUnit;
-import com.typesafe.config.ConfigException;
 import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 
 /** Checks that the node starts at boot, and that its user can use its files. Root can run the check for that user. Blocking. */
 public final class ServiceCheck {
@@ -38,13 +38,20 @@ public final class ServiceCheck {
     static List<Finding> examine(Path config, Section banyan, Optional<ServiceUnit> unit) {
         List<Finding> findings = new ArrayList<>();
         if (unit.isPresent() && !unit.get().isEnabled()) {
-            findings.add(new Finding("service", true, "banyan.service is not enabled, so the node does not start at boot; run 'systemctl enable --now banyan'"));
+            findings.add(
+                    new Finding(
+                            "service",
+                            true,
+                            "banyan.service is not enabled, so the node does not start at boot; run 'systemctl enable --now banyan'"));
         }
         try {
             Optional<Path> state = banyan.optionalPath("state-directory").filter(Files::exists);
-            if ((unit.isPresent() || state.isPresent()) && config.getFileSystem().supportedFileAttributeViews().contains("unix")) {
+            if ((unit.isPresent() || state.isPresent())
+                    && config.getFileSystem().supportedFileAttributeViews().contains("unix")) {
                 UserPrincipal user = unit.isPresent()
-                        ? config.getFileSystem().getUserPrincipalLookupService().lookupPrincipalByName(unit.get().user())
+                        ? config.getFileSystem()
+                                .getUserPrincipalLookupService()
+                                .lookupPrincipalByName(unit.get().user())
                         : Files.getOwner(state.orElseThrow());
                 if (!user.getName().matches("root|0")) {
                     new ServiceCheck(user, findings).examineFiles(config, banyan, unit.isPresent());
@@ -64,11 +71,20 @@ public final class ServiceCheck {
         writable(banyan.section("bulk").optionalPath("receive-directory"), 0, isCertain);
         List<Path> inputs = new ArrayList<>(List.of(config));
         for (String key : List.of("certificate", "key", "trusted")) {
-            banyan.section("security").optionalPath(key).filter(file -> banyan.optionalPath("state-directory").filter(file::startsWith).isEmpty()).ifPresent(inputs::add);
+            banyan.section("security")
+                    .optionalPath(key)
+                    .filter(file -> banyan.optionalPath("state-directory")
+                            .filter(file::startsWith)
+                            .isEmpty())
+                    .ifPresent(inputs::add);
         }
         for (Path file : inputs) {
             if (isDenied(file, READ)) {
-                findings.add(new Finding("ownership", isCertain, "the user " + user.getName() + " cannot read " + file + "; run 'chgrp " + user.getName() + "' and 'chmod g+r' on it"));
+                findings.add(new Finding(
+                        "ownership",
+                        isCertain,
+                        "the user " + user.getName() + " cannot read " + file + "; run 'chgrp " + user.getName()
+                                + "' and 'chmod g+r' on it"));
             }
         }
     }
@@ -80,15 +96,19 @@ public final class ServiceCheck {
         Path directory = configured.orElseThrow().toRealPath();
         Search search = new Search();
         Files.walkFileTree(directory, Set.of(), depth, search);
-        search.denied.ifPresent(path -> findings.add(new Finding("ownership", isCertain,
-                path + " belongs to another user, so a node that runs as " + user.getName() + " cannot use it; run 'chown -R " + user.getName() + ": " + directory + "'")));
+        search.denied.ifPresent(path -> findings.add(new Finding(
+                "ownership",
+                isCertain,
+                path + " belongs to another user, so a node that runs as " + user.getName()
+                        + " cannot use it; run 'chown -R " + user.getName() + ": " + directory + "'")));
     }
 
     /** Assumes that the user is in the file's group, unless that is root's. Write access for that group is the mask of an ACL. */
     private boolean isDenied(Path path, int access) {
         try {
             int mode = (int) Files.getAttribute(path, "unix:mode");
-            boolean mayBeInGroup = access == READ_WRITE || !Files.getAttribute(path, "unix:gid").equals(0);
+            boolean mayBeInGroup = access == READ_WRITE
+                    || !Files.getAttribute(path, "unix:gid").equals(0);
             int granted = mayBeInGroup ? (mode | (mode >> 3)) : mode;
             return (granted & access) != access && !Files.getOwner(path).equals(user);
         } catch (IOException goneOrHidden) {

@@ -88,7 +88,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
             ByteBuf bytes = (ByteBuf) message;
-            // Clients that allow an insecure server try TLS first, and containerd falls back only after an HTTP response.
+            // Clients that allow an insecure server try TLS first, and containerd falls back only after an HTTP
+            // response.
             if (isFirst && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TLS_HANDSHAKE) {
                 bytes.release();
                 context.writeAndFlush(ByteBufUtil.writeAscii(context.alloc(), "HTTP/1.1 400 Bad Request\r\n\r\n"))

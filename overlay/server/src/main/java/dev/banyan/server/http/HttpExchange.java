@@ -183,7 +183,8 @@ public final class HttpExchange {
 
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
-                HttpExchange.this.write(offset == 0 ? bytes : Arrays.copyOfRange(bytes, offset, offset + length), length);
+                HttpExchange.this.write(
+                        offset == 0 ? bytes : Arrays.copyOfRange(bytes, offset, offset + length), length);
             }
         };
     }

@@ -69,7 +69,8 @@ public final class HttpServer implements AutoCloseable {
                     @Override
                     protected void initChannel(Channel channel) {
                         channels.add(channel);
-                        HttpConnection.install(channel, limits, connections, workers, handler, new RequestBodies(bodyBytes));
+                        HttpConnection.install(
+                                channel, limits, connections, workers, handler, new RequestBodies(bodyBytes));
                     }
                 })
                 .bind(address)

@@ -1,16 +1,16 @@
 package dev.banyan.server.issuer;
 
-import dev.banyan.overlay.digest.Sha256;
-import java.nio.charset.StandardCharsets;
-import java.util.SortedMap;
-import java.io.IOException;
-import java.util.Base64;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.banyan.overlay.digest.Sha256;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.SortedMap;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -24,12 +24,19 @@ import java.util.zip.GZIPOutputStream;
  * @param files by their paths in the state directory
  * @param credentials the files that {@code banyan.security} names outside the identity, by setting
  */
-record BackupContent(long createdMillis, String stateDirectory, String config, boolean privateConfig, SortedMap<String, String> files, SortedMap<String, String> credentials) {
+record BackupContent(
+        long createdMillis,
+        String stateDirectory,
+        String config,
+        boolean privateConfig,
+        SortedMap<String, String> files,
+        SortedMap<String, String> credentials) {
     private static final String MAGIC = "banyan-issuer-backup";
     private static final String FORMAT = "1";
     private static final int BYTES_MAX = 256 << 20;
     private static final int COLUMNS = 76;
-    private static final ObjectMapper JSON = new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+    private static final ObjectMapper JSON =
+            new ObjectMapper().enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
     String encode() throws IOException {
         byte[] json = JSON.writeValueAsBytes(this);
@@ -41,14 +48,17 @@ record BackupContent(long createdMillis, String stateDirectory, String config, b
             out.write(json);
         }
         byte[] body = compressed.toByteArray();
-        return MAGIC + " " + FORMAT + " " + Sha256.of(body) + "\n" + Base64.getMimeEncoder(COLUMNS, new byte[] {'\n'}).encodeToString(body) + "\n";
+        return MAGIC + " " + FORMAT + " " + Sha256.of(body) + "\n"
+                + Base64.getMimeEncoder(COLUMNS, new byte[] {'\n'}).encodeToString(body) + "\n";
     }
 
     static BackupContent decode(InputStream in) throws IOException {
         if (!MAGIC.equals(new String(in.readNBytes(MAGIC.length()), StandardCharsets.US_ASCII))) {
             throw new IOException("it is not a file of 'banyan ca backup'; if it is encrypted, decrypt it first");
         }
-        String[] parts = new String(in.readNBytes(BYTES_MAX), StandardCharsets.US_ASCII).strip().split("\\s+", 3);
+        String[] parts = new String(in.readNBytes(BYTES_MAX), StandardCharsets.US_ASCII)
+                .strip()
+                .split("\\s+", 3);
         if (!parts[0].equals(FORMAT) && parts[0].matches("[0-9]{1,9}")) {
             throw new IOException("it has the newer format " + parts[0] + "; upgrade Banyan");
         }

@@ -1,25 +1,24 @@
 package dev.banyan.server.issuer;
 
-import java.util.List;
-import java.util.Objects;
-import dev.banyan.overlay.node.control.StateDirectory;
-import java.util.SortedMap;
-import java.nio.file.Files;
-import dev.banyan.overlay.security.SecretFiles;
-import java.nio.file.Path;
-import java.io.IOException;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
-import dev.banyan.tree.config.Section;
-import java.util.TreeMap;
-import java.util.Map;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.IdentityDirectory;
-import java.time.Instant;
-import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.node.config.NodeConfig;
-import java.nio.file.LinkOption;
+import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 
 /**
  * Everything that another machine needs to become the issuer: the CA, tokens, enrolled names, revocations and deployments, and the node's identity and
@@ -52,7 +51,8 @@ public final class IssuerBackup {
             credentials.put(file.getKey(), Files.readString(file.getValue()));
         }
         boolean isPrivate = !Files.getPosixFilePermissions(config).contains(PosixFilePermission.OTHERS_READ);
-        return new IssuerBackup(new BackupContent(System.currentTimeMillis(), state.toString(), Files.readString(config), isPrivate, files, credentials));
+        return new IssuerBackup(new BackupContent(
+                System.currentTimeMillis(), state.toString(), Files.readString(config), isPrivate, files, credentials));
     }
 
     /** An issuer that has adopted a CA keeps its certificates where the operator has put them. */
@@ -96,7 +96,13 @@ public final class IssuerBackup {
     public IssuerBackup withoutTokens() {
         SortedMap<String, String> files = new TreeMap<>(content.files());
         files.keySet().removeIf(name -> name.startsWith("issuer/tokens/") || name.startsWith("issuer/uses/"));
-        return new IssuerBackup(new BackupContent(content.createdMillis(), content.stateDirectory(), content.config(), content.privateConfig(), files, content.credentials()));
+        return new IssuerBackup(new BackupContent(
+                content.createdMillis(),
+                content.stateDirectory(),
+                content.config(),
+                content.privateConfig(),
+                files,
+                content.credentials()));
     }
 
     /**
@@ -127,7 +133,8 @@ public final class IssuerBackup {
                 RecursiveDelete.delete(staging);
             }
         } catch (OverlayException e) {
-            throw new IOException(e.getCause() == null ? "a node is running in " + state + "; stop it first" : e.getMessage(), e);
+            throw new IOException(
+                    e.getCause() == null ? "a node is running in " + state + "; stop it first" : e.getMessage(), e);
         }
         return writesConfig;
     }
@@ -138,7 +145,9 @@ public final class IssuerBackup {
             SortedMap<String, String> saved = new TreeMap<>(content.files());
             saved.keySet().removeIf(name -> !name.startsWith(entry + "/"));
             if (!present.isEmpty() && !present.equals(saved)) {
-                throw new IOException(state.resolve(entry) + " differs from the backup, and is never replaced; to discard it, move it elsewhere and repeat the command");
+                throw new IOException(
+                        state.resolve(entry)
+                                + " differs from the backup, and is never replaced; to discard it, move it elsewhere and repeat the command");
             }
         }
     }
@@ -171,5 +180,4 @@ public final class IssuerBackup {
             }
         }
     }
-
-    }
+}

@@ -141,17 +141,21 @@ public record IssuerDirectory(Path path) {
     }
 
     /** Creates a token that never expires. An earlier token with this ID becomes invalid. */
-    public JoinToken replaceToken(String id, TokenEntry.Terms terms, List<String> addresses, Instant now) throws IOException {
+    public JoinToken replaceToken(String id, TokenEntry.Terms terms, List<String> addresses, Instant now)
+            throws IOException {
         JoinToken random = JoinToken.random(at(addresses));
         return store(new JoinToken(id, random.secret(), random.issuer()), terms, Duration.ZERO, now);
     }
 
     /** Whether the token is this issuer's, and has been neither deleted nor replaced. */
     public boolean hasToken(JoinToken token) throws IOException {
-        return token(token.id()).filter(entry -> entry.hasSecret(token.secret())).isPresent();
+        return token(token.id())
+                .filter(entry -> entry.hasSecret(token.secret()))
+                .isPresent();
     }
 
-    private JoinToken store(JoinToken token, TokenEntry.Terms terms, Duration lifetime, Instant now) throws IOException {
+    private JoinToken store(JoinToken token, TokenEntry.Terms terms, Duration lifetime, Instant now)
+            throws IOException {
         long expires = lifetime.isZero() ? 0 : now.plus(lifetime).toEpochMilli();
         write(
                 "tokens",

@@ -1,19 +1,19 @@
 package dev.banyan.server.issuer;
 
-import dev.banyan.overlay.security.Signer;
-import java.nio.charset.StandardCharsets;
-import java.util.List;
-import dev.banyan.overlay.security.PemFile;
-import java.util.SortedMap;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import dev.banyan.overlay.security.SecretFiles;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.TreeMap;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.security.PemFile;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.security.Signer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** The files of a state directory that make up an issuer, as text by relative path. All methods block. */
 final class IssuerFiles {

@@ -1,21 +1,19 @@
 package dev.banyan.server.issuer;
 
-import dev.banyan.server.service.ServiceFiles;
-import java.util.Map;
-import dev.banyan.overlay.durable.AtomicFile;
-import java.nio.file.Files;
-import java.util.List;
-import dev.banyan.overlay.security.SecretFiles;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.Objects;
-import dev.banyan.overlay.node.config.NodeConfig;
-import java.nio.file.LinkOption;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.server.service.ServiceFiles;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
-
+import java.util.List;
+import java.util.Map;
 
 /** The part of a restore outside the state directory: the configuration file, and the certificates that it names. All methods block. */
 record RestoredConfig(Path file, Path state, BackupContent backup) {
@@ -39,7 +37,8 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
             String value = banyan.getString(key);
             boolean isSet = !value.isEmpty() && banyan.getValue(key).origin().resource() == null;
             if (isSet && saved.hasPath(key) && !saved.getString(key).equals(value)) {
-                throw new IOException(file + " sets banyan." + key + " to " + value + ", but the backup has " + saved.getString(key) + "; change or remove that file");
+                throw new IOException(file + " sets banyan." + key + " to " + value + ", but the backup has "
+                        + saved.getString(key) + "; change or remove that file");
             }
         }
     }
@@ -48,11 +47,13 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
     void write() throws IOException {
         String text = backup.config();
         if (!state.toString().equals(backup.stateDirectory())) {
-            text = text.replace('"' + backup.stateDirectory() + '/', "\"" + state + '/') + "\nbanyan.state-directory = " + ConfigUtil.quoteString(state.toString()) + "\n";
+            text = text.replace('"' + backup.stateDirectory() + '/', "\"" + state + '/') + "\nbanyan.state-directory = "
+                    + ConfigUtil.quoteString(state.toString()) + "\n";
         }
         if (Files.exists(file)) {
             SecretFiles.refuseForeignLinks(file);
-            SecretFiles.write(SecretFiles.Content.secret(file.resolveSibling(file.getFileName() + ".before-restore"), Files.readString(file)));
+            SecretFiles.write(SecretFiles.Content.secret(
+                    file.resolveSibling(file.getFileName() + ".before-restore"), Files.readString(file)));
         }
         writeForNode(file, text, backup.privateConfig() ? "rw-r-----" : "rw-r--r--", "unix:gid");
     }
@@ -63,7 +64,8 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
             if (Files.notExists(credential.getValue())) {
                 String text = backup.credentials().get(credential.getKey());
                 if (text == null) {
-                    throw new IOException(file + " names the missing file " + credential.getValue() + "; remove banyan.security there to use the backup's identity");
+                    throw new IOException(file + " names the missing file " + credential.getValue()
+                            + "; remove banyan.security there to use the backup's identity");
                 }
                 writeForNode(credential.getValue(), text, "rw-------", "unix:uid");
             }
@@ -73,7 +75,9 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
     /** @param owner the attribute that root copies from the state directory, so that the node can read the file */
     private void writeForNode(Path path, String text, String permissions, String owner) throws IOException {
         ServiceFiles.createParents(path);
-        AtomicFile.at(path).withPermissions(permissions).withSetup(created -> {
+        AtomicFile.at(path)
+                .withPermissions(permissions)
+                .withSetup(created -> {
                     ServiceFiles.share(created, permissions);
                     if (Files.getAttribute(created, "unix:uid").equals(0)) {
                         Files.setAttribute(created, owner, Files.getAttribute(state, owner), LinkOption.NOFOLLOW_LINKS);

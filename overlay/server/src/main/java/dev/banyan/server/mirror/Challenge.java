@@ -42,7 +42,9 @@ record Challenge(String scheme, Map<String, String> parameters) {
     /** Returns a field with the error {@code insufficient_scope} if it is a Bearer challenge with a scope, and otherwise unchanged. */
     static String withInsufficientScope(String field) {
         List<Challenge> all = parse(List.of(field));
-        boolean hasScope = all.size() == 1 && all.get(0).scheme().equals("bearer") && all.get(0).parameters().containsKey("scope");
+        boolean hasScope = all.size() == 1
+                && all.get(0).scheme().equals("bearer")
+                && all.get(0).parameters().containsKey("scope");
         return hasScope ? field.replaceFirst(",\\s*error=\"?\\w+\"?", "") + ",error=\"insufficient_scope\"" : field;
     }
 

@@ -1,30 +1,32 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.OverlayException;
-import java.io.IOException;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.Origin;
-import java.util.concurrent.CompletionException;
-import dev.banyan.overlay.fetch.origin.OriginContent;
-import java.util.Optional;
-import dev.banyan.overlay.fetch.origin.OriginException;
-import java.util.concurrent.CompletableFuture;
-import dev.banyan.overlay.fetch.FetchResources;
-import java.util.Set;
-import java.util.concurrent.CompletionStage;
-import java.util.Map;
 import dev.banyan.overlay.FetchOptions;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import java.io.IOException;
 import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 
 /**
  * Delivers content only after the registry has granted this client a GET of its first byte. Proxies and download policies in front of a
  * registry may allow HEAD to clients that must not read.
  */
-record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImages publicImages) implements GroupDownloads {
+record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImages publicImages)
+        implements GroupDownloads {
     /** They may concern the range, and not the client. */
-    private static final Set<Integer> RANGE_REFUSED = Set.of(Status.BAD_REQUEST, Status.RANGE_NOT_SATISFIABLE, Status.NOT_IMPLEMENTED);
+    private static final Set<Integer> RANGE_REFUSED =
+            Set.of(Status.BAD_REQUEST, Status.RANGE_NOT_SATISFIABLE, Status.NOT_IMPLEMENTED);
 
     /** The registry has answered the check with an error. */
     static final class RefusedException extends IOException {
@@ -47,7 +49,9 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
         boolean isManifest = request.url().path().matches(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
         // Docker Hub authorizes HEAD like GET, and counts each GET of a manifest as a pull.
         boolean isCounted = isManifest && request.url().host().endsWith("." + Registry.DOCKER_HUB);
-        OriginAnswer answer = isCounted ? origin.send(request, "HEAD", Map.of()) : origin.send(request, "GET", Map.of("Range", "bytes=0-0"));
+        OriginAnswer answer = isCounted
+                ? origin.send(request, "HEAD", Map.of())
+                : origin.send(request, "GET", Map.of("Range", "bytes=0-0"));
         answer.close();
         if (RANGE_REFUSED.contains(answer.status())) {
             answer = origin.send(request, "GET", Map.of());
@@ -64,7 +68,9 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
         return options.onlyFromGroup()
                 ? group.fetch(uri, options)
-                : checked(uri, options).thenCompose(found -> found.map(group::fetchAuthorized).orElseGet(() -> group.fetch(uri, options)));
+                : checked(uri, options)
+                        .thenCompose(
+                                found -> found.map(group::fetchAuthorized).orElseGet(() -> group.fetch(uri, options)));
     }
 
     @Override
@@ -75,7 +81,8 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
             }
             return found.get().bytes() == bytes
                     ? group.fetchAuthorized(found.get())
-                    : CompletableFuture.failedFuture(new OverlayException("it does not have the expected " + bytes + " bytes"));
+                    : CompletableFuture.failedFuture(
+                            new OverlayException("it does not have the expected " + bytes + " bytes"));
         });
     }
 
@@ -86,22 +93,24 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
 
     /** Completes with empty if the response grants access, but does not describe the content. */
     private CompletionStage<Optional<OriginContent>> checked(URI uri, FetchOptions options) {
-        return CompletableFuture.completedFuture(Origin.request(uri, options)).thenApplyAsync(
-                request -> {
-                    try {
-                        OriginAnswer answer = check(origins.origin(), request);
-                        publicImages.observe(request, answer);
-                        if (!isGranted(answer)) {
-                            throw new RefusedException(answer);
-                        }
-                        // A single byte may be the range, sent without saying so.
-                        return Optional.of(origins.origin().describe(request, answer))
-                                .filter(found -> found.restriction().isEmpty() && found.length().orElse(0) > 1)
-                                .map(found -> new OriginContent(request, found));
-                    } catch (IOException e) {
-                        throw new CompletionException(e);
-                    }
-                },
-                origins.blocking());
+        return CompletableFuture.completedFuture(Origin.request(uri, options))
+                .thenApplyAsync(
+                        request -> {
+                            try {
+                                OriginAnswer answer = check(origins.origin(), request);
+                                publicImages.observe(request, answer);
+                                if (!isGranted(answer)) {
+                                    throw new RefusedException(answer);
+                                }
+                                // A single byte may be the range, sent without saying so.
+                                return Optional.of(origins.origin().describe(request, answer))
+                                        .filter(found -> found.restriction().isEmpty()
+                                                && found.length().orElse(0) > 1)
+                                        .map(found -> new OriginContent(request, found));
+                            } catch (IOException e) {
+                                throw new CompletionException(e);
+                            }
+                        },
+                        origins.blocking());
     }
 }

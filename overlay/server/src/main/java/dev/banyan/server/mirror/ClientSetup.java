@@ -1,7 +1,6 @@
 package dev.banyan.server.mirror;
 
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -9,7 +8,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Generates the configuration files that make a container client pull through the mirror. */
@@ -106,11 +104,16 @@ public final class ClientSetup {
 
     private void hostsFile(HostsPlan plan) throws IOException {
         if (plan.hasMirror()) {
-            add("# The mirror of " + plan.registry().name() + " is already in " + plan.source().file(), "");
+            add(
+                    "# The mirror of " + plan.registry().name() + " is already in "
+                            + plan.source().file(),
+                    "");
             return;
         }
         Optional<Path> ca = caFile.filter(file -> plan.registry().usesTls()).map(Path::toAbsolutePath);
-        List<Path> authorities = Stream.concat(plan.tls().authorities().stream(), ca.stream()).distinct().toList();
+        List<Path> authorities = Stream.concat(plan.tls().authorities().stream(), ca.stream())
+                .distinct()
+                .toList();
         String text = plan.fallback(ca).withFirstHost(plan.entry("", authorities));
         add("# " + plan.target().file());
         text.lines().forEach(this::add);

@@ -1,14 +1,14 @@
 package dev.banyan.server.mirror;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Files;
-import java.util.SortedSet;
-import java.util.TreeSet;
-import java.nio.file.Path;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.nio.file.DirectoryStream;
+import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * What containerd's {@code config.toml} and its imports say about the pulls of Kubernetes.
@@ -25,14 +25,17 @@ record ContainerdConfig(boolean hasCri, String configPath) {
         List<JsonNode> parts = new ArrayList<>(List.of(main));
         for (JsonNode pattern : main.path("imports")) {
             String text = pattern.asText();
-            for (Path imported : matching(text.startsWith("/") ? root.resolve(text.substring(1)) : file.resolveSibling(text))) {
+            for (Path imported :
+                    matching(text.startsWith("/") ? root.resolve(text.substring(1)) : file.resolveSibling(text))) {
                 parts.add(parse(imported));
             }
         }
         boolean hasCri = true;
         String configPath = main.path("version").asInt() >= VERSION_WITH_DEFAULT ? "/etc/containerd/certs.d" : "";
         for (JsonNode part : parts) {
-            hasCri &= part.path("disabled_plugins").valueStream().noneMatch(name -> name.asText().endsWith("cri"));
+            hasCri &= part.path("disabled_plugins")
+                    .valueStream()
+                    .noneMatch(name -> name.asText().endsWith("cri"));
             for (JsonNode plugin : part.path("plugins")) {
                 String named = plugin.at("/registry/config_path").asText();
                 if (!named.isEmpty() || !plugin.at("/registry/mirrors").isEmpty()) {
@@ -51,7 +54,8 @@ record ContainerdConfig(boolean hasCri, String configPath) {
         SortedSet<Path> files = new TreeSet<>();
         Path directory = pattern.getParent();
         if (directory != null && Files.isDirectory(directory)) {
-            try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, String.valueOf(pattern.getFileName()))) {
+            try (DirectoryStream<Path> found =
+                    Files.newDirectoryStream(directory, String.valueOf(pattern.getFileName()))) {
                 found.forEach(files::add);
             }
         }

@@ -1,22 +1,22 @@
 package dev.banyan.server.mirror;
 
-import java.util.List;
-import java.util.LinkedHashSet;
-import java.util.Optional;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.HashSet;
-import dev.banyan.overlay.security.SecretFiles;
-import java.util.ArrayList;
-import java.util.Base64;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.security.PemFile;
-import java.util.Set;
-import java.util.function.Consumer;
+import dev.banyan.overlay.security.SecretFiles;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
 
 /** Adds the mirror to containerd's {@code config_path}, or removes it. Both are idempotent. Blocking; for one run. */
 public final class ContainerdSetup {
@@ -58,7 +58,8 @@ public final class ContainerdSetup {
                     used.add(plan.target().path());
                 }
             } catch (IOException e) {
-                warnings.accept("kept the configuration of " + registry.name() + ", which does not use the mirror: " + reason(e));
+                warnings.accept("kept the configuration of " + registry.name() + ", which does not use the mirror: "
+                        + reason(e));
             }
         });
         restoreExcept(used);
@@ -79,14 +80,18 @@ public final class ContainerdSetup {
     private void add(HostsPlan plan, Optional<Path> caFile) throws IOException {
         HostsFolder target = plan.target();
         Path copy = target.path().resolve(HostsFolder.CA_COPY);
-        Set<String> authorities = new LinkedHashSet<>(caFile.map(this::certificates).orElse(List.of()));
+        Set<String> authorities =
+                new LinkedHashSet<>(caFile.map(this::certificates).orElse(List.of()));
         HostsFile fallback = plan.fallback(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
         plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));
         String text = (plan.isGenerated() ? target.createdMark(fallback.text()) : "")
-                + fallback.withFirstHost(plan.entry(HostsFolder.ENTRY_MARK, authorities.isEmpty() ? List.of() : List.of(copy)));
+                + fallback.withFirstHost(
+                        plan.entry(HostsFolder.ENTRY_MARK, authorities.isEmpty() ? List.of() : List.of(copy)));
         try {
-            if (writer.write(target, text, String.join("", authorities), plan.source().file())) {
-                changes.accept("wrote " + target.file() + ": " + plan.mirror() + " is the first host of " + plan.registry().name());
+            if (writer.write(
+                    target, text, String.join("", authorities), plan.source().file())) {
+                changes.accept("wrote " + target.file() + ": " + plan.mirror() + " is the first host of "
+                        + plan.registry().name());
                 if (!authorities.isEmpty()) {
                     changes.accept("  its CA certificates are copied to " + copy);
                 }

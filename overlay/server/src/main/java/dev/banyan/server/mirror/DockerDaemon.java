@@ -1,15 +1,15 @@
 package dev.banyan.server.mirror;
 
-import java.util.stream.Collectors;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.List;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
 
 /** Docker's {@code daemon.json}. Its mirrors apply to Docker Hub only, and Docker does not name the registry to them. */
 record DockerDaemon(Path file, ObjectNode settings) {

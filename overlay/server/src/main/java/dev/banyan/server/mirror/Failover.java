@@ -102,9 +102,9 @@ final class Failover {
             boolean isRegistry = Origin.isSameServer(resource.uri(), answer.uri());
             if (answer.status() == Status.UNAUTHORIZED && !isRegistry) {
                 leaveToClient(answer.uri());
-            } else if (!Status.isOutage(answer.status()) || !serveCached("the registry returned " + answer.status(), answer.status())) {
-                exchange.responseHeaders()
-                        .set("WWW-Authenticate", isRegistry ? challenges(answer) : List.of());
+            } else if (!Status.isOutage(answer.status())
+                    || !serveCached("the registry returned " + answer.status(), answer.status())) {
+                exchange.responseHeaders().set("WWW-Authenticate", isRegistry ? challenges(answer) : List.of());
                 resource.relay(answer);
             }
         }
@@ -116,8 +116,11 @@ final class Failover {
      */
     private List<String> challenges(OriginAnswer answer) {
         List<String> fields = answer.headers("WWW-Authenticate");
-        boolean lacksProject = pull.registry().hasApiPath() && Pull.namespace(exchange).isEmpty();
-        return lacksProject ? fields.stream().map(Challenge::withInsufficientScope).toList() : fields;
+        boolean lacksProject =
+                pull.registry().hasApiPath() && Pull.namespace(exchange).isEmpty();
+        return lacksProject
+                ? fields.stream().map(Challenge::withInsufficientScope).toList()
+                : fields;
     }
 
     /**
@@ -195,13 +198,18 @@ final class Failover {
     /** Returns whether a response was sent. The status is the registry's, or 0 if it has sent none. */
     private boolean serveCached(String outage, int status) throws IOException {
         // A rate limit concerns one client, whose other routes may know the current tag.
-        boolean isAllowed = withoutOrigin || (pull.client().publicImages().areKept() && status != Status.TOO_MANY_REQUESTS);
+        boolean isAllowed =
+                withoutOrigin || (pull.client().publicImages().areKept() && status != Status.TOO_MANY_REQUESTS);
         if (!isAllowed || hasTriedCache || exchange.headers("Cache-Control").contains("no-cache")) {
             return false;
         }
         hasTriedCache = true;
         pull.limitWait(Optional.empty());
-        pull.client().warn(outage + (withoutOrigin ? "; serving cached content without authorization" : "; serving only cached public images"));
+        pull.client()
+                .warn(outage
+                        + (withoutOrigin
+                                ? "; serving cached content without authorization"
+                                : "; serving only cached public images"));
         try {
             return withoutOrigin ? resource.serveCached() : resource.servePublic();
         } catch (GroupException e) {

@@ -44,19 +44,28 @@ record Freshness(long generatedMillis, long staleMillis, long expiryMillis) {
         long date = response.date("Date").map(Instant::toEpochMilli).orElse(nowMillis);
         Optional<Long> lifetime = Optional.ofNullable(directives.get("s-maxage"))
                 .or(() -> Optional.ofNullable(directives.get("max-age")))
-                .or(() -> response.header("Expires").map(text -> response.date("Expires").map(Instant::toEpochMilli).orElse(date) - date));
-        boolean isCacheable = lifetime.isPresent() || directives.containsKey("public") || CACHEABLE_BY_DEFAULT.contains(response.status());
+                .or(() -> response.header("Expires")
+                        .map(text -> response.date("Expires")
+                                        .map(Instant::toEpochMilli)
+                                        .orElse(date)
+                                - date));
+        boolean isCacheable = lifetime.isPresent()
+                || directives.containsKey("public")
+                || CACHEABLE_BY_DEFAULT.contains(response.status());
         if (!isCacheable
                 || PROHIBITING.stream().anyMatch(directives::containsKey)
                 || (directives.isEmpty() && response.elements("Pragma").contains("no-cache"))
                 || response.elements("Vary").contains("*")) {
             return UNUSABLE;
         }
-        long generated = Math.min(date, nowMillis - millis(response.header("Age").orElse("")));
+        long generated =
+                Math.min(date, nowMillis - millis(response.header("Age").orElse("")));
         long stale = generated + lifetime.orElse(0L);
         long expiry = REVALIDATING.stream().anyMatch(directives::containsKey)
                 ? stale
-                : Optional.ofNullable(directives.get("stale-if-error")).map(grace -> stale + grace).orElse(Long.MAX_VALUE);
+                : Optional.ofNullable(directives.get("stale-if-error"))
+                        .map(grace -> stale + grace)
+                        .orElse(Long.MAX_VALUE);
         return new Freshness(generated, stale, expiry);
     }
 

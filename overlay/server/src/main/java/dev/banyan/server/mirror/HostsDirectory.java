@@ -1,11 +1,12 @@
 package dev.banyan.server.mirror;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import java.util.List;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.Files;
+
 /** containerd's {@code config_path}. Only the first existing folder of a registry applies, even if it is empty. Blocking. */
 record HostsDirectory(Path root) {
     private static final String DEFAULT = "_default";
@@ -22,7 +23,9 @@ record HostsDirectory(Path root) {
 
     /** The folder that containerd uses now. */
     Optional<Path> current(Registry registry) {
-        return candidates(registry).stream().filter(path -> !Files.notExists(path)).findFirst();
+        return candidates(registry).stream()
+                .filter(path -> !Files.notExists(path))
+                .findFirst();
     }
 
     /** The folder that containerd would use without Banyan's changes. */
@@ -38,8 +41,11 @@ record HostsDirectory(Path root) {
 
     /** The folder for the mirror's entry, which applies to no other registry. It need not exist. */
     HostsFolder target(Registry registry) throws IOException {
-        Optional<HostsFolder> own = original(registry).filter(folder -> !folder.path().endsWith(DEFAULT));
-        return own.isPresent() ? own.get() : HostsFolder.read(candidates(registry).get(0));
+        Optional<HostsFolder> own =
+                original(registry).filter(folder -> !folder.path().endsWith(DEFAULT));
+        return own.isPresent()
+                ? own.get()
+                : HostsFolder.read(candidates(registry).get(0));
     }
 
     List<Path> folders() throws IOException {

@@ -1,18 +1,18 @@
 package dev.banyan.server.mirror;
 
-import java.util.List;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import dev.banyan.overlay.fetch.origin.TlsFiles;
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.regex.Pattern;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The content of a {@code hosts.toml}, as containerd interprets it.
@@ -42,12 +42,15 @@ record HostsFile(Path folder, String text, ObjectNode root) {
 
         boolean can(String capability) {
             JsonNode listed = settings.path("capabilities");
-            return listed.isEmpty() || listed.valueStream().anyMatch(one -> one.asText().equalsIgnoreCase(capability));
+            return listed.isEmpty()
+                    || listed.valueStream().anyMatch(one -> one.asText().equalsIgnoreCase(capability));
         }
 
         TlsFiles tls() {
             return new TlsFiles(
-                    elements(settings.path("ca")).map(file -> Path.of(file.asText())).toList(),
+                    elements(settings.path("ca"))
+                            .map(file -> Path.of(file.asText()))
+                            .toList(),
                     elements(settings.path("client")).map(Route::client).toList());
         }
 
@@ -111,9 +114,12 @@ record HostsFile(Path folder, String text, ObjectNode root) {
 
     private JsonNode resolve(JsonNode paths) {
         if (paths.isArray()) {
-            return root.arrayNode().addAll(paths.valueStream().map(this::resolve).toList());
+            return root.arrayNode()
+                    .addAll(paths.valueStream().map(this::resolve).toList());
         }
-        return paths.asText().isEmpty() ? paths : TextNode.valueOf(folder.resolve(paths.asText()).toString());
+        return paths.asText().isEmpty()
+                ? paths
+                : TextNode.valueOf(folder.resolve(paths.asText()).toString());
     }
 
     /**

@@ -1,16 +1,16 @@
 package dev.banyan.server.mirror;
 
-import java.util.List;
 import dev.banyan.overlay.digest.Sha256;
-import java.nio.file.Files;
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.LinkOption;
 import dev.banyan.overlay.durable.AtomicFile;
-import java.util.regex.Pattern;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * One folder of containerd's {@code config_path}, as it is and as it would be without Banyan. Comments in {@code hosts.toml} record what
@@ -62,7 +62,9 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
             rest = rest.substring(0, created.start()) + rest.substring(created.end());
             isEdited = !checksum(rest).equals(created.group(2));
         } else if (rest.startsWith(UNVERSIONED_MARK)) {
-            rest = UNVERSIONED_ENTRY.matcher(rest.substring(UNVERSIONED_MARK.length())).replaceFirst("");
+            rest = UNVERSIONED_ENTRY
+                    .matcher(rest.substring(UNVERSIONED_MARK.length()))
+                    .replaceFirst("");
             isEdited = !UNVERSIONED_REST.matcher(rest).matches();
         } else {
             return new HostsFolder(path, text, Optional.of(rest), false);
@@ -81,7 +83,8 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
     private static boolean hasOnlyOwnFiles(Path path) throws IOException {
         try (Stream<Path> files = Files.list(path)) {
             return files.map(file -> String.valueOf(file.getFileName()))
-                    .allMatch(name -> name.equals(HostsFile.NAME) || name.equals(CA_COPY) || TEMPORARY_FILES.contains(name));
+                    .allMatch(name ->
+                            name.equals(HostsFile.NAME) || name.equals(CA_COPY) || TEMPORARY_FILES.contains(name));
         }
     }
 

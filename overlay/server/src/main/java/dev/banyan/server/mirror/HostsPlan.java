@@ -1,14 +1,15 @@
 package dev.banyan.server.mirror;
 
-import java.util.stream.Collectors;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
-import java.util.Optional;
-import java.util.List;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import java.nio.file.Files;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
 /**
  * How the mirror is added to containerd's configuration of one registry. All routes that apply without Banyan remain as fallbacks.
  *
@@ -40,7 +41,9 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
             throw new IOException(source.file() + " does not permit pulls from " + registry.base() + advice());
         }
         List<Path> named = firstRoute().tls().paths();
-        if (!configured.text().isEmpty() && !configured.hasHostTable() && !named.containsAll(TlsFiles.in(source.path()).paths())) {
+        if (!configured.text().isEmpty()
+                && !configured.hasHostTable()
+                && !named.containsAll(TlsFiles.in(source.path()).paths())) {
             throw new IOException(source.file() + " has no [host] table, so some versions of containerd use the"
                     + " certificates beside it; name them in the file with 'ca' and 'client'");
         }
@@ -88,7 +91,8 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         List<String> notes = new ArrayList<>();
         if (configured.text().isEmpty()) {
             if (!tls().paths().isEmpty()) {
-                notes.add("it names the certificates in " + source.path() + "; repeat the set-up after adding or removing one");
+                notes.add("it names the certificates in " + source.path()
+                        + "; repeat the set-up after adding or removing one");
             }
             return notes;
         }
@@ -115,11 +119,15 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
 
     /** containerd finds certificates by their extension only while there is no hosts.toml. */
     private String generate(Optional<Path> caFile) {
-        TlsFiles all = registry.usesTls() ? tls().and(new TlsFiles(caFile.stream().toList(), List.of())) : TlsFiles.NONE;
+        TlsFiles all =
+                registry.usesTls() ? tls().and(new TlsFiles(caFile.stream().toList(), List.of())) : TlsFiles.NONE;
         if (registry.isAtItsName() && registry.base().getRawPath().isEmpty()) {
             // containerd skips verification for a local registry unless the server is named.
-            boolean isLocal = registry.usesTls() && MirrorHandler.isLoopback(registry.name()) && all.paths().isEmpty();
-            return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n") + certificates(tls().and(all), "") + "\n";
+            boolean isLocal = registry.usesTls()
+                    && MirrorHandler.isLoopback(registry.name())
+                    && all.paths().isEmpty();
+            return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n") + certificates(tls().and(all), "")
+                    + "\n";
         }
         // The registry itself remains the last resort, and the destination of pushes.
         return certificates(tls(), "") + HostsFile.header(registry.base()) + "\n"

@@ -1,15 +1,15 @@
 package dev.banyan.server.mirror;
 
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.List;
-import java.nio.file.LinkOption;
-import java.io.IOException;
-import java.nio.file.Path;
 import dev.banyan.overlay.durable.AtomicFile;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would hide other
@@ -36,13 +36,16 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
             at(place).createDirectories();
         }
         Path copy = place.resolve(HostsFolder.CA_COPY);
-        boolean hasNewCopy = !authorities.isEmpty() && !(Files.exists(copy) && Files.readString(copy).equals(authorities));
+        boolean hasNewCopy = !authorities.isEmpty()
+                && !(Files.exists(copy) && Files.readString(copy).equals(authorities));
         if (hasNewCopy) {
             at(copy).write(authorities);
         }
         boolean hasNewText = !folder.text().equals(Optional.of(text));
         if (hasNewText) {
-            at(place.resolve(HostsFile.NAME)).withSetup(created -> copyAccess(model, created)).write(text);
+            at(place.resolve(HostsFile.NAME))
+                    .withSetup(created -> copyAccess(model, created))
+                    .write(text);
         }
         if (isNew) {
             at(folder.path()).moveFrom(place);
@@ -75,7 +78,8 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         if (!text.contains(HostsFolder.CA_COPY)) {
             at(folder.path().resolve(HostsFolder.CA_COPY)).delete();
         }
-        at(folder.path().resolve(HostsFolder.CA_COPY + AtomicFile.TEMPORARY_SUFFIX)).delete();
+        at(folder.path().resolve(HostsFolder.CA_COPY + AtomicFile.TEMPORARY_SUFFIX))
+                .delete();
     }
 
     /** Removes what an interrupted run has left. */
@@ -99,7 +103,9 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
     }
 
     private void create(Path directory) throws IOException {
-        at(directory).withSetup(created -> at(created.resolve(CREATED)).write("")).createDirectories();
+        at(directory)
+                .withSetup(created -> at(created.resolve(CREATED)).write(""))
+                .createDirectories();
     }
 
     private static List<Path> list(Path directory) throws IOException {

@@ -19,8 +19,10 @@ final class HtmlIndex {
 
     private static final int HEXADECIMAL = 16;
     private static final Pattern LINKING_TAG = Pattern.compile("(?i)<(?:a|(base))\\s");
-    private static final Pattern ATTRIBUTE = Pattern.compile("(?<=[\\s\"'])([\\w:-]++)\\s*=\\s*(\"[^\"]*\"|'[^']*'|[^\\s>]+)");
-    private static final Pattern ENTITY = Pattern.compile("&(?:#(\\d{1,6})|#[xX](\\p{XDigit}{1,5})|(amp|quot|apos|lt|gt));");
+    private static final Pattern ATTRIBUTE =
+            Pattern.compile("(?<=[\\s\"'])([\\w:-]++)\\s*=\\s*(\"[^\"]*\"|'[^']*'|[^\\s>]+)");
+    private static final Pattern ENTITY =
+            Pattern.compile("&(?:#(\\d{1,6})|#[xX](\\p{XDigit}{1,5})|(amp|quot|apos|lt|gt));");
 
     private final BiFunction<HttpUrl, String, String> links;
     private HttpUrl base;
@@ -52,7 +54,8 @@ final class HtmlIndex {
         for (int next = in.read(); next >= 0; next = in.read()) {
             tag.append((char) next);
             isComment |= "<!--".contentEquals(tag);
-            boolean ends = isComment ? tag.indexOf("-->", tag.length() - "-->".length()) >= 0 : next == '>' && quote < 0;
+            boolean ends =
+                    isComment ? tag.indexOf("-->", tag.length() - "-->".length()) >= 0 : next == '>' && quote < 0;
             if (ends || tag.length() == TAG_BYTES_MAX) {
                 break;
             }
@@ -69,7 +72,11 @@ final class HtmlIndex {
     private String rewriteTag(String tag) {
         Matcher name = LINKING_TAG.matcher(tag);
         Optional<MatchResult> href = name.lookingAt() && tag.endsWith(">")
-                ? ATTRIBUTE.matcher(tag).results().filter(found -> found.group(1).equalsIgnoreCase("href")).findFirst()
+                ? ATTRIBUTE
+                        .matcher(tag)
+                        .results()
+                        .filter(found -> found.group(1).equalsIgnoreCase("href"))
+                        .findFirst()
                 : Optional.empty();
         if (href.isEmpty()) {
             return tag;
@@ -80,19 +87,24 @@ final class HtmlIndex {
             hasBaseTag = true;
             return tag;
         }
-        return tag.substring(0, href.get().start(2)) + encode(links.apply(base, link)) + tag.substring(href.get().end(2));
+        return tag.substring(0, href.get().start(2))
+                + encode(links.apply(base, link))
+                + tag.substring(href.get().end(2));
     }
 
     private static String decode(String value) {
         boolean isQuoted = value.length() > 1 && (value.startsWith("\"") || value.startsWith("'"));
-        byte[] bytes = (isQuoted ? value.substring(1, value.length() - 1) : value).getBytes(StandardCharsets.ISO_8859_1);
+        byte[] bytes =
+                (isQuoted ? value.substring(1, value.length() - 1) : value).getBytes(StandardCharsets.ISO_8859_1);
         return ENTITY.matcher(new String(bytes, StandardCharsets.UTF_8).strip())
                 .replaceAll(entity -> Matcher.quoteReplacement(Character.toString(codePoint(entity))));
     }
 
     private static int codePoint(MatchResult entity) {
         if (entity.group(3) == null) {
-            return entity.group(1) == null ? Integer.parseInt(entity.group(2), HEXADECIMAL) : Integer.parseInt(entity.group(1));
+            return entity.group(1) == null
+                    ? Integer.parseInt(entity.group(2), HEXADECIMAL)
+                    : Integer.parseInt(entity.group(1));
         }
         return switch (entity.group(3)) {
             case "quot" -> '"';

@@ -17,7 +17,9 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
 
     List<String> huggingFace() {
         return List.of(
-                "# If the hub is " + origin.base() + ":", "export HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1", NO_PROXY);
+                "# If the hub is " + origin.base() + ":",
+                "export HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1",
+                NO_PROXY);
     }
 
     List<String> apt() {
@@ -33,7 +35,8 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
 
     /** Matches whole path segments, so that a mirror of /debian leaves /debian-security alone. */
     private static String replaceInSources(String from, String to) {
-        String script = "s#(\\s|URIs:)" + from.replaceAll("[.\\[$()*+]", "\\\\$0") + "(/|\\s|$)#\\1" + to.replace("&", "\\&") + "\\2#g";
+        String script = "s#(\\s|URIs:)" + from.replaceAll("[.\\[$()*+]", "\\\\$0") + "(/|\\s|$)#\\1"
+                + to.replace("&", "\\&") + "\\2#g";
         return "find /etc/apt/sources.list* \\( -name '*.list' -o -name '*.sources' \\) -exec sed -i --follow-symlinks -E '"
                 + script.replace("'", "'\\''") + "' {} +";
     }
@@ -52,7 +55,7 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
     }
 
     List<String> curl() {
-        return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirror() + "/PATH" );
+        return List.of("# Instead of " + origin.base() + "/PATH:", "curl -fO " + mirror() + "/PATH");
     }
 
     List<String> pip() {
@@ -66,7 +69,8 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                 NO_PROXY,
                 (origin.base() + "/").startsWith(PYPI + "/")
                         ? "# Its files are shared only if banyan.mirror.http also has a port for " + PYPI_FILES + "."
-                        : "# Files outside " + origin.base() + " are shared only if banyan.mirror.http also has a port for them.");
+                        : "# Files outside " + origin.base()
+                                + " are shared only if banyan.mirror.http also has a port for them.");
     }
 
     List<String> npm() {

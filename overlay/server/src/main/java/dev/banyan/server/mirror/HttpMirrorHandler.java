@@ -18,7 +18,13 @@ import org.slf4j.LoggerFactory;
  *
  * @param group downloads content through the group
  */
-record HttpMirrorHandler(MirroredOrigin mirrored, MirrorLinks links, FetchResources resources, Supplier<FetchRequests> group, StoredResponses stored, OriginWait originWait)
+record HttpMirrorHandler(
+        MirroredOrigin mirrored,
+        MirrorLinks links,
+        FetchResources resources,
+        Supplier<FetchRequests> group,
+        StoredResponses stored,
+        OriginWait originWait)
         implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpMirrorHandler.class);
 
@@ -44,7 +50,8 @@ record HttpMirrorHandler(MirroredOrigin mirrored, MirrorLinks links, FetchResour
             reject(
                     exchange,
                     Status.CONTENT_TOO_LARGE,
-                    "the request body exceeds " + HttpExchange.BODY_BYTES_MAX + " bytes or the mirror's free buffers; send it to the origin");
+                    "the request body exceeds " + HttpExchange.BODY_BYTES_MAX
+                            + " bytes or the mirror's free buffers; send it to the origin");
         } else {
             serve(exchange, uri.get());
         }

@@ -22,7 +22,8 @@ final class HubRedirect {
 
     static boolean describesFile(ResponseHead response) {
         return response.status() < Status.BAD_REQUEST
-                && Stream.of("Location", "X-Repo-Commit", "X-Linked-Etag").allMatch(name -> response.header(name).isPresent())
+                && Stream.of("Location", "X-Repo-Commit", "X-Linked-Etag")
+                        .allMatch(name -> response.header(name).isPresent())
                 && response.header("X-Linked-Size").orElse("").matches("\\d{1,18}");
     }
 

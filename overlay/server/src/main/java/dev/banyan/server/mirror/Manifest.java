@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.util.stream.Stream;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -10,6 +9,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** A manifest. A HEAD request, which Docker Hub does not count as a pull, resolves it to a digest; the group delivers the bytes. */
 record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
@@ -66,9 +66,13 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         } catch (IOException e) {
             throw new GroupException(e);
         }
-        return Stream.concat(Stream.ofNullable(manifest.get("config")), manifest.path("layers").valueStream())
-                .map(blob -> new RegistryPath(path.name(), RegistryPath.BLOBS, blob.path("digest").asText()))
-                .allMatch(blob -> blob.hasDigest() && pull.client().publicImages().find(blob).isPresent());
+        return Stream.concat(
+                        Stream.ofNullable(manifest.get("config")),
+                        manifest.path("layers").valueStream())
+                .map(blob -> new RegistryPath(
+                        path.name(), RegistryPath.BLOBS, blob.path("digest").asText()))
+                .allMatch(blob -> blob.hasDigest()
+                        && pull.client().publicImages().find(blob).isPresent());
     }
 
     /** Reads and remembers the digest and the media type; empty if the response does not settle both. */

@@ -113,7 +113,9 @@ final class MirrorHandler implements HttpHandler {
     private Optional<Resource> resource(Pull pull) {
         String target = pull.exchange().uri().getPath();
         if (target.equals("/v2/") || target.equals("/v2")) {
-            pull.exchange().responseHeaders().set(Ping.REQUEST_COUNT, pull.client().requestCount().get());
+            pull.exchange()
+                    .responseHeaders()
+                    .set(Ping.REQUEST_COUNT, pull.client().requestCount().get());
             return Optional.of(new Ping(pull));
         }
         pull.client().requestCount().incrementAndGet();

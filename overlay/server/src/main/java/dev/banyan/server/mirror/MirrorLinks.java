@@ -31,7 +31,8 @@ final class MirrorLinks {
         this.port = port;
         origins.entrySet().stream()
                 .sorted(Comparator.comparing(entry -> entry.getKey() != port))
-                .forEachOrdered(entry -> bases.put(entry.getKey(), HttpUrl.parse(entry.getValue().base() + "/")));
+                .forEachOrdered(entry ->
+                        bases.put(entry.getKey(), HttpUrl.parse(entry.getValue().base() + "/")));
         this.version = Sha256.hex(bases.toString()).substring(0, VERSION_CHARS);
     }
 
@@ -43,7 +44,8 @@ final class MirrorLinks {
     /** Resolves a link of a page; empty if the result is not an HTTP URL. */
     static Optional<HttpUrl> resolve(HttpUrl page, String link) {
         try {
-            return Optional.of(page.resolve(new String(link.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)));
+            return Optional.of(
+                    page.resolve(new String(link.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -68,7 +70,8 @@ final class MirrorLinks {
             HttpUrl base = entry.getValue();
             if (base.sharesCredentialsWith(url) && url.path().startsWith(base.path())) {
                 String server = entry.getKey() == port ? host : "127.0.0.1:" + entry.getKey();
-                return Optional.of("http://" + server + url.target().substring(base.path().length() - 1));
+                return Optional.of(
+                        "http://" + server + url.target().substring(base.path().length() - 1));
             }
         }
         return Optional.empty();

@@ -1,17 +1,17 @@
 package dev.banyan.server.mirror;
 
-import java.nio.charset.StandardCharsets;
-import java.util.concurrent.CompletableFuture;
-import java.util.ArrayList;
-import java.util.Optional;
-import java.io.IOException;
-import java.util.List;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.net.Proxy;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * The result of a version check through a running node's mirror, which tests the node's own proxy and certificates.
@@ -28,20 +28,23 @@ public record MirrorProbe(String registry, Optional<String> failure, boolean isU
     /** Checks all mirrored registries concurrently. Blocking. */
     public static List<MirrorProbe> all(MirrorSettings settings) {
         List<CompletableFuture<MirrorProbe>> probes = new ArrayList<>();
-        settings.containerdPorts().forEach((registry, port) -> probes.add(CompletableFuture.supplyAsync(
-                () -> of(registry.name(), port), task -> new Thread(task, "banyan-mirror-probe").start())));
+        settings.containerdPorts()
+                .forEach((registry, port) -> probes.add(CompletableFuture.supplyAsync(
+                        () -> of(registry.name(), port), task -> new Thread(task, "banyan-mirror-probe").start())));
         return probes.stream().map(CompletableFuture::join).toList();
     }
 
     private static MirrorProbe of(String registry, int port) {
-        URI uri = URI.create("http://127.0.0.1:" + port + "/v2/?ns=" + URLEncoder.encode(registry, StandardCharsets.UTF_8));
+        URI uri = URI.create(
+                "http://127.0.0.1:" + port + "/v2/?ns=" + URLEncoder.encode(registry, StandardCharsets.UTF_8));
         try {
             HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
             try {
                 connection.setConnectTimeout(TIMEOUT_MILLIS);
                 connection.setReadTimeout(TIMEOUT_MILLIS);
                 connection.setRequestProperty("Cache-Control", "no-cache");
-                return new MirrorProbe(registry, failure(connection), "0".equals(connection.getHeaderField(Ping.REQUEST_COUNT)));
+                return new MirrorProbe(
+                        registry, failure(connection), "0".equals(connection.getHeaderField(Ping.REQUEST_COUNT)));
             } finally {
                 connection.disconnect();
             }
@@ -64,7 +67,11 @@ public record MirrorProbe(String registry, Optional<String> failure, boolean isU
         String plain = "the registry returned status " + status + " to the node; check its access rules";
         try (InputStream body = connection.getErrorStream()) {
             byte[] json = body == null ? new byte[0] : body.readNBytes(ERROR_BYTES_MAX);
-            return Optional.of(new JsonMapper().readTree(json).at("/errors/0/message").asText(plain).replaceAll("\\p{Cc}", " "));
+            return Optional.of(new JsonMapper()
+                    .readTree(json)
+                    .at("/errors/0/message")
+                    .asText(plain)
+                    .replaceAll("\\p{Cc}", " "));
         } catch (IOException notJson) {
             return Optional.of(plain);
         }

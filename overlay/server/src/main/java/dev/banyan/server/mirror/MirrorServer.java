@@ -52,12 +52,14 @@ public final class MirrorServer implements AutoCloseable {
             FetchResources origins,
             Function<String, List<ServedImage>> pushed) {
         StoredResponses stored = new StoredResponses(group);
-        Function<String, CompletionStage<FetchedContent>> kept = key -> group.get().cached(key);
+        Function<String, CompletionStage<FetchedContent>> kept =
+                key -> group.get().cached(key);
         Function<Registry, RegistryClient> newClient = registry -> {
             Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
             PublicImages images = new PublicImages(registry, lifetime, origins, stored, kept);
             GroupDownloads checked = new CheckedDownloads(GroupDownloads.of(group), origins, images);
-            return new RegistryClient(registry, origins, checked, images, origins.settings().reuseAuthorization());
+            return new RegistryClient(
+                    registry, origins, checked, images, origins.settings().reuseAuthorization());
         };
         MirrorServer mirror = start(settings, newClient, kept, origins, pushed);
         if (!settings.http().isEmpty()) {

@@ -1,11 +1,11 @@
 package dev.banyan.server.mirror;
 
-import java.time.Duration;
-import java.util.Comparator;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
-import java.nio.file.Path;
 import dev.banyan.tree.config.Section;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -76,9 +76,15 @@ public record MirrorSettings(
             }
         }
         return new MirrorSettings(
-                port, registries, ports, section.flag("serve-without-origin", false), http, pushedNames,
+                port,
+                registries,
+                ports,
+                section.flag("serve-without-origin", false),
+                http,
+                pushedNames,
                 section.optionalPath("hosts-directory", ""),
-                section.durationBetween(Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)));
+                section.durationBetween(
+                        Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)));
     }
 
     private static <T> SortedMap<Integer, T> byPort(
@@ -115,7 +121,8 @@ public record MirrorSettings(
     /** The certificates that containerd has for the mirrored registries. */
     public TlsFiles.Source tls() {
         return hostsDirectory
-                .<TlsFiles.Source>map(root -> new RegistryCertificates(new HostsDirectory(root), containerdPorts().keySet()))
+                .<TlsFiles.Source>map(root -> new RegistryCertificates(
+                        new HostsDirectory(root), containerdPorts().keySet()))
                 .orElse(server -> TlsFiles.NONE);
     }
 

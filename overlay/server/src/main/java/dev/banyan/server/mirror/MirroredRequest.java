@@ -64,7 +64,8 @@ final class MirroredRequest {
         this.mirror = mirror;
         this.origin = mirror.resources().origin();
         this.request = new OriginRequest(HttpUrl.of(uri), MirroredHeaders.selectors(exchange), Optional.empty());
-        this.response = new MirroredResponse(exchange, mirror.links(), PackageIndex.requestedBy(exchange, request.url()));
+        this.response =
+                new MirroredResponse(exchange, mirror.links(), PackageIndex.requestedBy(exchange, request.url()));
         this.copy = exchange.method().equals("POST") ? Optional.empty() : OutageCopy.of(request, response, mirror);
     }
 
@@ -94,7 +95,9 @@ final class MirroredRequest {
     }
 
     private boolean readsToEnd() {
-        return exchange.header("Range").map(range -> OPEN_RANGE.matcher(range).matches()).orElse(true);
+        return exchange.header("Range")
+                .map(range -> OPEN_RANGE.matcher(range).matches())
+                .orElse(true);
     }
 
     /** A short range costs the origin no more than a probe. An index is much smaller when it is relayed with compression. */
@@ -105,7 +108,8 @@ final class MirroredRequest {
         return readsToEnd()
                 || exchange.header("Range")
                         .flatMap(text -> ByteRange.parse(text, Long.MAX_VALUE))
-                        .filter(range -> range.bytes() >= SHARED_BYTES_MIN || copy.filter(OutageCopy::isOfSharedFile).isPresent())
+                        .filter(range -> range.bytes() >= SHARED_BYTES_MIN
+                                || copy.filter(OutageCopy::isOfSharedFile).isPresent())
                         .isPresent();
     }
 
@@ -114,7 +118,9 @@ final class MirroredRequest {
         if (response.index().isEmpty() && exchange.header("Range").isPresent()) {
             return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE);
         }
-        return !exchange.isHead() && MirroredHeaders.acceptsGzip(exchange) ? Map.of("Accept-Encoding", "gzip") : Map.of();
+        return !exchange.isHead() && MirroredHeaders.acceptsGzip(exchange)
+                ? Map.of("Accept-Encoding", "gzip")
+                : Map.of();
     }
 
     /** Passes the origin's response to the next step, unless a stored response ends the wait for it. */
@@ -124,7 +130,8 @@ final class MirroredRequest {
         extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Via")));
         extra.merge("Via", MirroredHeaders.VIA, (earlier, own) -> earlier + ", " + own);
         OriginWait.Call call = () -> call(method, extra);
-        Optional<OriginAnswer> received = copy.isPresent() ? mirror.originWait().await(call, copy.get()) : Optional.of(call.send());
+        Optional<OriginAnswer> received =
+                copy.isPresent() ? mirror.originWait().await(call, copy.get()) : Optional.of(call.send());
         if (received.isPresent()) {
             try (OriginAnswer answer = received.get()) {
                 next.accept(answer);
@@ -143,7 +150,9 @@ final class MirroredRequest {
     }
 
     private void onResponse(OriginAnswer answer) throws IOException {
-        if (exchange.isHead() && HubRedirect.describesFile(answer.responses().get(answer.responses().size() - 1))) {
+        if (exchange.isHead()
+                && HubRedirect.describesFile(
+                        answer.responses().get(answer.responses().size() - 1))) {
             copy.ifPresent(known -> known.observeLinked(answer));
             HubRedirect.send(answer, response);
             return;
@@ -182,7 +191,9 @@ final class MirroredRequest {
     private void onOffer(OriginAnswer probe, OriginContent offered) throws IOException {
         if (exchange.isHead()) {
             response.send(
-                    headOfWhole(probe), offered.representation().length().orElse(HttpExchange.UNKNOWN_LENGTH), InputStream.nullInputStream());
+                    headOfWhole(probe),
+                    offered.representation().length().orElse(HttpExchange.UNKNOWN_LENGTH),
+                    InputStream.nullInputStream());
         } else if (offered.cacheKey().isPresent() && offered.bytes() >= SHARED_BYTES_MIN) {
             probe.close();
             serveShared(probe, offered, offered.cacheKey().orElseThrow());
@@ -208,7 +219,10 @@ final class MirroredRequest {
     private boolean isWorthFetching(ResponseHead head, OriginContent offered, String key) {
         long bytes = offered.representation().length().orElse(Long.MAX_VALUE);
         ByteRange range = response.range(head, bytes).orElse(new ByteRange(0, bytes));
-        return range.isSatisfiable() && (readsToEnd() || range.bytes() == bytes || new CacheEntries(mirror.group().get()).holds(key));
+        return range.isSatisfiable()
+                && (readsToEnd()
+                        || range.bytes() == bytes
+                        || new CacheEntries(mirror.group().get()).holds(key));
     }
 
     private void serveShared(OriginAnswer probe, OriginContent offered, String key) throws IOException {
@@ -219,15 +233,18 @@ final class MirroredRequest {
             }
             FetchedContent content = fetch(offered);
             // Content of unknown length comes from its cache entry or not at all.
-            boolean isOffered = offered.bytes() == OriginContent.UNKNOWN || FetchResult.matches(content, offered.representation());
-            long from = response.range(head, content.bytes()).map(ByteRange::from).orElse(0L);
+            boolean isOffered =
+                    offered.bytes() == OriginContent.UNKNOWN || FetchResult.matches(content, offered.representation());
+            long from =
+                    response.range(head, content.bytes()).map(ByteRange::from).orElse(0L);
             // A client would time out while it waits for an offset that is ahead of the download.
             if (content.bypassReason().isEmpty() && isOffered && from <= content.available()) {
                 copy.ifPresent(known -> known.keepShared(probe, key));
                 response.send(head, content, 0);
             }
         } catch (IOException | ExecutionException | OverlayException e) {
-            if (exchange.isCommitted() || exchange.disconnected().toCompletableFuture().isDone()) {
+            if (exchange.isCommitted()
+                    || exchange.disconnected().toCompletableFuture().isDone()) {
                 throw new IOException("the response for " + request + " was aborted", e);
             }
             LOG.warn("relaying {} from its origin, because the group cannot supply it: {}", request, e.getMessage());
@@ -238,10 +255,13 @@ final class MirroredRequest {
     }
 
     private FetchedContent fetch(OriginContent offered) throws IOException, ExecutionException, InterruptedException {
-        CompletableFuture<FetchedContent> content = mirror.group().get().fetchAuthorized(offered).toCompletableFuture();
+        CompletableFuture<FetchedContent> content =
+                mirror.group().get().fetchAuthorized(offered).toCompletableFuture();
         try {
             CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
-                    .get(offered.bytes() == OriginContent.UNKNOWN ? UNSIZED_WAIT.toNanos() : Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+                    .get(
+                            offered.bytes() == OriginContent.UNKNOWN ? UNSIZED_WAIT.toNanos() : Long.MAX_VALUE,
+                            TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw new IOException("its length is unknown, and its shared download is not complete yet", e);
         }

@@ -113,7 +113,8 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
     private void sendIndex(PackageIndex kind, ResponseHead head, InputStream body) throws IOException {
         String encoding = head.header("Content-Encoding").orElse("identity").toLowerCase(Locale.ROOT);
         if (!encoding.equals("identity") && !encoding.equals("gzip")) {
-            throw new IOException("the index " + head.url() + " has the encoding '" + encoding + "', which was not requested");
+            throw new IOException(
+                    "the index " + head.url() + " has the encoding '" + encoding + "', which was not requested");
         }
         OF_ORIGINAL_BYTES.forEach(exchange.responseHeaders()::remove);
         exchange.respond(head.status(), HttpExchange.UNKNOWN_LENGTH);
@@ -153,7 +154,9 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         int samePath = link.indexOf(exchange.uri().getRawPath() + "?");
         return MirrorLinks.resolve(page, link)
                 .flatMap(url -> links.onMirror(host(), url))
-                .orElseGet(() -> samePath >= 0 && samePath < link.indexOf('?') ? "http://" + host() + link.substring(samePath) : link);
+                .orElseGet(() -> samePath >= 0 && samePath < link.indexOf('?')
+                        ? "http://" + host() + link.substring(samePath)
+                        : link);
     }
 
     private String host() {

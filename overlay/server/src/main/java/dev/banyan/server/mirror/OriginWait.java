@@ -48,7 +48,8 @@ final class OriginWait {
         boolean isTaken = false;
         try {
             boolean isPrompt = answer.handle((response, failure) -> true)
-                    .completeOnTimeout(false, (isDown() ? PATIENCE_IN_OUTAGE : PATIENCE).toMillis(), TimeUnit.MILLISECONDS)
+                    .completeOnTimeout(
+                            false, (isDown() ? PATIENCE_IN_OUTAGE : PATIENCE).toMillis(), TimeUnit.MILLISECONDS)
                     .join();
             if (!isPrompt && (isDown() ? copy.serve() : copy.serveFresh())) {
                 return Optional.empty();

@@ -28,8 +28,8 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     private static final Set<Integer> CONFIRMING_STATUSES = Set.of(Status.PARTIAL_CONTENT, Status.NOT_MODIFIED);
 
     /** They say nothing about the resource. */
-    private static final Set<Integer> REQUEST_ERRORS =
-            Set.of(Status.BAD_REQUEST, Status.METHOD_NOT_ALLOWED, Status.PRECONDITION_FAILED, Status.RANGE_NOT_SATISFIABLE);
+    private static final Set<Integer> REQUEST_ERRORS = Set.of(
+            Status.BAD_REQUEST, Status.METHOD_NOT_ALLOWED, Status.PRECONDITION_FAILED, Status.RANGE_NOT_SATISFIABLE);
 
     /** An unchanged response is not written more often than this. */
     private static final Duration REFRESH = Duration.ofMinutes(1);
@@ -46,7 +46,10 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
 
     /** Returns whether this URL was last served from the group. */
     boolean isOfSharedFile() {
-        return mirror.stored().local(request).filter(known -> !known.contentKey().isEmpty()).isPresent();
+        return mirror.stored()
+                .local(request)
+                .filter(known -> !known.contentKey().isEmpty())
+                .isPresent();
     }
 
     /** Withdraws the stored response unless this one confirms it. Any thread. */
@@ -72,7 +75,8 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     void observeLinked(OriginAnswer redirect) {
         if (mirror.stored()
                 .local(request)
-                .filter(known -> !redirect.headers("X-Linked-Etag").equals(known.fields().get("X-Linked-Etag")))
+                .filter(known ->
+                        !redirect.headers("X-Linked-Etag").equals(known.fields().get("X-Linked-Etag")))
                 .isPresent()) {
             observe(redirect);
         }
@@ -80,19 +84,24 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
 
     private Freshness freshness(OriginAnswer answer, long now) {
         // The requested server is known to have none.
-        boolean hasCertificate = answer.responses().stream().skip(1).map(ResponseHead::url).anyMatch(mirror.resources()::hasClientCertificate);
+        boolean hasCertificate = answer.responses().stream()
+                .skip(1)
+                .map(ResponseHead::url)
+                .anyMatch(mirror.resources()::hasClientCertificate);
         return hasCertificate ? Freshness.UNUSABLE : Freshness.of(answer.responses(), now);
     }
 
     /** Stores a successful response whose whole body the group has under this key. */
     void keepShared(OriginAnswer answer, String contentKey) {
-        update(answer, Status.OK, contentKey).ifPresent(update -> mirror.stored().put(request, update, new byte[0]));
+        update(answer, Status.OK, contentKey)
+                .ifPresent(update -> mirror.stored().put(request, update, new byte[0]));
     }
 
     /** Returns the body of a relayed response, which is stored as it is read. */
     InputStream keepRelayed(OriginAnswer answer, InputStream body) {
         // A body that ends with its connection may be truncated.
-        boolean hasEnd = answer.contentLength().isPresent() || answer.header("Transfer-Encoding").isPresent();
+        boolean hasEnd = answer.contentLength().isPresent()
+                || answer.header("Transfer-Encoding").isPresent();
         return update(answer, answer.status(), "")
                 .filter(update -> hasEnd && !response.exchange().isHead())
                 .map(update -> mirror.stored().putWhenRead(request, update, body, Relay.length(answer)))
@@ -138,7 +147,9 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     /** Sends this node's stored response, or else another member's. Returns false if nothing was sent. */
     boolean serve() throws IOException {
         Map<String, String> conditions = response.conditions();
-        if (clientDemands("no-cache") || conditions.containsKey("If-Match") || conditions.containsKey("If-Unmodified-Since")) {
+        if (clientDemands("no-cache")
+                || conditions.containsKey("If-Match")
+                || conditions.containsKey("If-Unmodified-Since")) {
             return false;
         }
         try {
@@ -169,20 +180,25 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         }
         ResponseHead head = stored.headAt(now);
         boolean isInline = stored.contentKey().isEmpty();
-        boolean isDecodable = (MirroredHeaders.acceptsGzip(response.exchange()) && response.exchange().header("Range").isEmpty())
+        boolean isDecodable = (MirroredHeaders.acceptsGzip(response.exchange())
+                        && response.exchange().header("Range").isEmpty())
                 || response.index().filter(index -> index.isIn(head)).isPresent();
         if (isInline && head.elements("Content-Encoding").contains("gzip") && !isDecodable) {
             return false;
         }
         response.exchange().responseHeaders().set("Cache-Status", "banyan; hit; detail=origin-unavailable");
         if (head.isWhole() && isUnchanged(head, conditions)) {
-            response.send(head.withStatus(Status.NOT_MODIFIED), HttpExchange.UNKNOWN_LENGTH, InputStream.nullInputStream());
+            response.send(
+                    head.withStatus(Status.NOT_MODIFIED), HttpExchange.UNKNOWN_LENGTH, InputStream.nullInputStream());
         } else if (isInline) {
             response.send(head, entry, StoredResponse.bodyOffset(start));
         } else {
             response.send(head, cached(stored.contentKey()), 0);
         }
-        LOG.info("served {} from the cache because its origin is unavailable; it is {} s old", request, stored.freshness().ageSeconds(now));
+        LOG.info(
+                "served {} from the cache because its origin is unavailable; it is {} s old",
+                request,
+                stored.freshness().ageSeconds(now));
         return true;
     }
 

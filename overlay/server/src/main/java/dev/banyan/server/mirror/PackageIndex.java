@@ -76,7 +76,8 @@ enum PackageIndex {
     }
 
     /** The metadata of some packages has tens of megabytes, so it is streamed. */
-    private static void rewriteJson(InputStream body, OutputStream out, UnaryOperator<String> links) throws IOException {
+    private static void rewriteJson(InputStream body, OutputStream out, UnaryOperator<String> links)
+            throws IOException {
         try (JsonParser parser = JSON.createParser(body);
                 JsonGenerator generator = JSON.createGenerator(out)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
@@ -93,6 +94,8 @@ enum PackageIndex {
 
     private static boolean isAtLink(JsonParser parser) throws IOException {
         return ("url".equals(parser.currentName()) || "tarball".equals(parser.currentName()))
-                && JSON_LINK.matcher(parser.getParsingContext().pathAsPointer().toString()).matches();
+                && JSON_LINK
+                        .matcher(parser.getParsingContext().pathAsPointer().toString())
+                        .matches();
     }
 }

@@ -1,19 +1,19 @@
 package dev.banyan.server.mirror;
 
-import java.util.stream.Collectors;
-import java.util.Comparator;
-import java.nio.file.Path;
-import java.util.TreeMap;
-import java.util.SortedMap;
-import java.util.Optional;
-import java.util.Map;
-import java.io.IOException;
 import com.fasterxml.jackson.databind.JsonNode;
-import java.nio.file.Files;
-import java.util.stream.Stream;
-import java.util.List;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The {@code registries.conf} of podman, CRI-O, buildah and skopeo, with its drop-in files. The entry with the longest prefix applies to an
@@ -31,14 +31,16 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
     /** A {@code [[registry]]} table. */
     record Entry(Path file, String prefix, ObjectNode table) {
         boolean startsWithMirror(int port) {
-            return MirrorHandler.isAt(port, table.path(MIRROR).path(0).path(LOCATION).asText().replaceFirst("/.*", ""));
+            return MirrorHandler.isAt(
+                    port, table.path(MIRROR).path(0).path(LOCATION).asText().replaceFirst("/.*", ""));
         }
 
         /** Whether the operator blocks these images, or takes them from elsewhere than the node would. */
         boolean excludes(Registry registry) {
             String location = table.path(LOCATION).asText();
             boolean isRemapped = !location.isEmpty() && !location.equals(prefix);
-            return table.path("blocked").asBoolean() || (isRemapped && (registry.isAtItsName() || prefix.contains("/")));
+            return table.path("blocked").asBoolean()
+                    || (isRemapped && (registry.isAtItsName() || prefix.contains("/")));
         }
 
         /** Returns the same entry with the mirror before its other mirrors. */
@@ -59,7 +61,9 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         List<Path> files = List.of();
         if (!Files.notExists(directory)) {
             try (Stream<Path> listed = Files.list(directory)) {
-                files = listed.filter(file -> file.toString().endsWith(".conf")).sorted().toList();
+                files = listed.filter(file -> file.toString().endsWith(".conf"))
+                        .sorted()
+                        .toList();
             }
         }
         SortedMap<String, Entry> entries = entriesOf(directory.resolveSibling("registries.conf"));
@@ -73,7 +77,8 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         ObjectNode root = Toml.parse(file, Toml.text(file).orElse(""));
         SortedMap<String, Entry> entries = new TreeMap<>();
         for (JsonNode entry : root.path("registry")) {
-            String prefix = entry.path(entry.path(PREFIX).asText().isEmpty() ? LOCATION : PREFIX).asText();
+            String prefix = entry.path(entry.path(PREFIX).asText().isEmpty() ? LOCATION : PREFIX)
+                    .asText();
             if (entry instanceof ObjectNode table) {
                 entries.putIfAbsent(prefix, new Entry(file, prefix, table));
             }
@@ -81,7 +86,9 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         // Version 1 of the format has one list for each flag.
         Map.of("insecure", "insecure", "block", "blocked").forEach((list, flag) -> {
             for (JsonNode name : root.at("/registries/" + list + "/registries")) {
-                entries.computeIfAbsent(name.asText(), prefix -> plain(file, prefix)).table().put(flag, true);
+                entries.computeIfAbsent(name.asText(), prefix -> plain(file, prefix))
+                        .table()
+                        .put(flag, true);
             }
         });
         return entries;
@@ -104,9 +111,11 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         String host = registry.name().replaceFirst(":\\d+$", "");
         Optional<Entry> wider = entries.values().stream()
                 .filter(entry -> entry.prefix().equals(host)
-                        || (entry.prefix().startsWith("*.") && host.endsWith(entry.prefix().substring(1))))
+                        || (entry.prefix().startsWith("*.")
+                                && host.endsWith(entry.prefix().substring(1))))
                 .max(Comparator.comparingInt(entry -> entry.prefix().length()));
-        Entry entry = plain(wider.map(Entry::file).orElse(directory.resolveSibling("registries.conf")), registry.name());
+        Entry entry =
+                plain(wider.map(Entry::file).orElse(directory.resolveSibling("registries.conf")), registry.name());
         if (!registry.usesTls() && registry.isAtItsName()) {
             entry.table().put("insecure", true);
         }
@@ -128,6 +137,8 @@ record PodmanRegistries(Path directory, List<Path> files, SortedMap<String, Entr
         boolean isUsable = !files.contains(usual)
                 && replaced.stream().allMatch(entry -> entry.file().compareTo(usual) < 0);
         // An underscore sorts after the dot.
-        return isUsable ? usual : Path.of(files.get(files.size() - 1).toString().replaceFirst("\\.conf$", "_mirror.conf"));
+        return isUsable
+                ? usual
+                : Path.of(files.get(files.size() - 1).toString().replaceFirst("\\.conf$", "_mirror.conf"));
     }
 }

@@ -1,33 +1,33 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.fetch.origin.TlsFiles;
-import java.util.List;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import java.util.concurrent.ThreadPoolExecutor;
-import dev.banyan.overlay.fetch.origin.core.ResponseHead;
-import dev.banyan.overlay.OverlayException;
-import java.io.IOException;
-import dev.banyan.overlay.fetch.origin.OriginAnswer;
-import dev.banyan.overlay.fetch.origin.Origin;
-import java.util.concurrent.CompletionException;
-import dev.banyan.overlay.fetch.origin.OriginException;
-import java.util.Optional;
-import org.slf4j.LoggerFactory;
-import java.util.TreeMap;
-import dev.banyan.overlay.fetch.FetchResources;
-import java.util.concurrent.TimeUnit;
-import java.util.LinkedHashMap;
-import java.time.Duration;
-import org.slf4j.Logger;
-import java.util.function.Function;
-import java.util.concurrent.Executor;
-import java.util.concurrent.CompletionStage;
-import java.util.Map;
-import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.FetchedContent;
-import java.io.InputStream;
-import java.util.concurrent.ArrayBlockingQueue;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage. A
@@ -54,8 +54,13 @@ final class PublicImages {
     private final StoredResponses stored;
     private final Function<String, CompletionStage<FetchedContent>> kept;
     private final Executor checker = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.SECONDS, new ArrayBlockingQueue<>(QUEUED_MAX),
-            new DefaultThreadFactory("banyan-mirror-public", true), new ThreadPoolExecutor.DiscardPolicy());
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUED_MAX),
+            new DefaultThreadFactory("banyan-mirror-public", true),
+            new ThreadPoolExecutor.DiscardPolicy());
 
     /** By the URL of the repository; only the checker uses it. */
     private final Map<String, Access> access = new LinkedHashMap<>();
@@ -64,7 +69,12 @@ final class PublicImages {
     private record Access(long sinceMillis, Optional<Map<String, String>> token) {}
 
     /** @param lifetime of a record; zero keeps none */
-    PublicImages(Registry registry, Duration lifetime, FetchResources origins, StoredResponses stored, Function<String, CompletionStage<FetchedContent>> kept) {
+    PublicImages(
+            Registry registry,
+            Duration lifetime,
+            FetchResources origins,
+            StoredResponses stored,
+            Function<String, CompletionStage<FetchedContent>> kept) {
         this.registry = registry;
         this.lifetimeMillis = lifetime.toMillis();
         this.origins = origins;
@@ -79,12 +89,16 @@ final class PublicImages {
     /** Takes note of the registry's response to a client. For a digest, a success must be that of {@link CheckedDownloads#check}. */
     void observe(OriginRequest request, OriginAnswer answer) {
         // Clients use 'latest' to get what is current, so an earlier digest would be a wrong result.
-        if (!areKept() || Status.isOutage(answer.status()) || request.url().query().isPresent() || request.url().lastSegment().equals("latest")) {
+        if (!areKept()
+                || Status.isOutage(answer.status())
+                || request.url().query().isPresent()
+                || request.url().lastSegment().equals("latest")) {
             return;
         }
         String login = request.headers().getOrDefault("Authorization", "");
         boolean offersToken = answer.status() == Status.UNAUTHORIZED
-                && Challenge.parse(answer.headers("WWW-Authenticate")).stream().anyMatch(one -> one.scheme().equals("bearer"));
+                && Challenge.parse(answer.headers("WWW-Authenticate")).stream()
+                        .anyMatch(one -> one.scheme().equals("bearer"));
         Optional<Tags.Resolution> granted = granted(request, answer);
         if (offersToken && login.isEmpty()) {
             return;
@@ -124,22 +138,28 @@ final class PublicImages {
     }
 
     private static Optional<Tags.Resolution> resolution(StoredResponse known) {
-        return Optional.of(new Tags.Resolution(known.contentKey(), String.join("", known.fields().getOrDefault("Content-Type", List.of()))))
+        return Optional.of(new Tags.Resolution(
+                        known.contentKey(), String.join("", known.fields().getOrDefault("Content-Type", List.of()))))
                 .filter(any -> known.freshness().isUsableAt(System.currentTimeMillis()));
     }
 
     private static Optional<Tags.Resolution> granted(OriginRequest request, OriginAnswer answer) {
-        boolean hasCertificate = answer.responses().stream().anyMatch(head -> head.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED));
-        String type = answer.header("Content-Type").filter(text -> text.startsWith("application/vnd.")).orElse("");
+        boolean hasCertificate = answer.responses().stream()
+                .anyMatch(head -> head.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED));
+        String type = answer.header("Content-Type")
+                .filter(text -> text.startsWith("application/vnd."))
+                .orElse("");
         return request.digest()
                 .or(() -> answer.header(Relay.DIGEST))
-                .filter(digest -> digest.matches("sha256:[0-9a-f]{64}") && CheckedDownloads.isGranted(answer) && !hasCertificate)
+                .filter(digest ->
+                        digest.matches("sha256:[0-9a-f]{64}") && CheckedDownloads.isGranted(answer) && !hasCertificate)
                 .map(digest -> new Tags.Resolution(digest, type));
     }
 
     private boolean isRecorded(OriginRequest request, Optional<Tags.Resolution> resolution) {
         return stored.local(key(request.url()))
-                .filter(known -> resolution(known).equals(resolution) && isYounger(known.receivedMillis(), lifetimeMillis / REFRESH_DIVISOR))
+                .filter(known -> resolution(known).equals(resolution)
+                        && isYounger(known.receivedMillis(), lifetimeMillis / REFRESH_DIVISOR))
                 .isPresent();
     }
 
@@ -151,7 +171,8 @@ final class PublicImages {
         long now = System.currentTimeMillis();
         StoredResponse entry = resolution
                 .map(found -> StoredResponse.of(
-                        new ResponseHead(request.url(), Status.OK, Map.of("Content-Type", List.of(found.type())), Map.of()),
+                        new ResponseHead(
+                                request.url(), Status.OK, Map.of("Content-Type", List.of(found.type())), Map.of()),
                         now,
                         new Freshness(now, now, now + lifetimeMillis),
                         found.digest()))
@@ -162,23 +183,29 @@ final class PublicImages {
     private Optional<Tags.Resolution> checkAnonymously(OriginRequest request) {
         String repository = request.url().toString().replaceFirst("/[^/]*/[^/]*$", "");
         Access known = access.get(repository);
-        if (known != null && known.token().isEmpty() && isYounger(known.sinceMillis(), lifetimeMillis / REFRESH_DIVISOR)) {
+        if (known != null
+                && known.token().isEmpty()
+                && isYounger(known.sinceMillis(), lifetimeMillis / REFRESH_DIVISOR)) {
             return Optional.empty();
         }
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         Optional.ofNullable(known).flatMap(Access::token).ifPresent(headers::putAll);
         headers.put("Accept", request.headers().getOrDefault("Accept", "*/*"));
         try {
-            OriginAnswer answer = CheckedDownloads.check(origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
+            OriginAnswer answer = CheckedDownloads.check(
+                    origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
             if (answer.status() == Status.UNAUTHORIZED && Origin.isSameServer(registry.base(), answer.uri())) {
                 Optional<String> token = RegistrySession.anonymousToken(origins.origin(), registry, answer);
                 if (token.isPresent()) {
                     headers.put("Authorization", token.get());
-                    answer = CheckedDownloads.check(origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
+                    answer = CheckedDownloads.check(
+                            origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
                 }
             }
             boolean isRefused = answer.status() == Status.UNAUTHORIZED || answer.status() == Status.FORBIDDEN;
-            access.put(repository, new Access(System.currentTimeMillis(), isRefused ? Optional.empty() : Optional.of(headers)));
+            access.put(
+                    repository,
+                    new Access(System.currentTimeMillis(), isRefused ? Optional.empty() : Optional.of(headers)));
             if (access.size() > REPOSITORIES_MAX) {
                 access.remove(access.keySet().iterator().next());
             }

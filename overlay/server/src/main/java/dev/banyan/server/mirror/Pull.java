@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
@@ -84,7 +84,8 @@ final class Pull {
 
     /** Reports the registry's response for a tag, or its refusal, to the record of public images. */
     void observe(RegistryPath path, OriginAnswer answer) {
-        client.publicImages().observe(Origin.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
+        client.publicImages()
+                .observe(Origin.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
     }
 
     /** Sends the client's own request to the registry. */

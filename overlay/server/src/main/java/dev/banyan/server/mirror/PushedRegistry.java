@@ -1,15 +1,15 @@
 package dev.banyan.server.mirror;
 
-import java.nio.file.Path;
-import org.slf4j.LoggerFactory;
-import org.slf4j.Logger;
 import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Routes the requests for pushed images. The node is their registry: they are served on {@code banyan.mirror.port} to requests that name no other one, and
@@ -33,7 +33,9 @@ record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage
                     && pull(exchange, registry.get(), path.get()).serve();
         }
         exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
-        if (path.isPresent() && mayMeanDockerHub(exchange, path.get()) && !isOverridden(Registry.DOCKER_HUB, path.get())) {
+        if (path.isPresent()
+                && mayMeanDockerHub(exchange, path.get())
+                && !isOverridden(Registry.DOCKER_HUB, path.get())) {
             ErrorResponse.send(
                     exchange,
                     Status.NOT_FOUND,
@@ -57,12 +59,15 @@ record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage
 
     /** Docker sends the same request to a mirror of Docker Hub as to a registry, so only the name or its configuration can tell. */
     private boolean mayMeanDockerHub(HttpExchange exchange, RegistryPath path) {
-        if (!exchange.header("User-Agent").orElse("").startsWith("docker/") || !path.name().matches("[^./]+/.+")) {
+        if (!exchange.header("User-Agent").orElse("").startsWith("docker/")
+                || !path.name().matches("[^./]+/.+")) {
             return false;
         }
         try {
             return path.name().matches("library/[^/]+")
-                    || DockerDaemon.read(Path.of("/etc")).mirrors().contains(exchange.header("Host").orElse(""));
+                    || DockerDaemon.read(Path.of("/etc"))
+                            .mirrors()
+                            .contains(exchange.header("Host").orElse(""));
         } catch (IOException e) {
             LOG.debug("cannot read Docker's mirrors", e);
             return false;

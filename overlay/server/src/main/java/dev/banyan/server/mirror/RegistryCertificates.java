@@ -1,13 +1,14 @@
 package dev.banyan.server.mirror;
 
-import org.slf4j.LoggerFactory;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
-import java.util.Optional;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.Optional;
 import org.slf4j.Logger;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import org.slf4j.LoggerFactory;
+
 /** The CAs and client certificates that containerd uses for the servers of the mirrored registries. Blocking; any thread. */
 record RegistryCertificates(HostsDirectory directory, Collection<Registry> registries) implements TlsFiles.Source {
     private static final Logger LOG = LoggerFactory.getLogger(RegistryCertificates.class);

@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.util.concurrent.atomic.AtomicLong;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
@@ -19,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,7 +49,12 @@ final class RegistryClient {
     private long nextWarningNanos = System.nanoTime();
 
     /** @param reuse how long an authorization is reused */
-    RegistryClient(Registry registry, FetchResources origins, GroupDownloads group, PublicImages publicImages, Duration reuse) {
+    RegistryClient(
+            Registry registry,
+            FetchResources origins,
+            GroupDownloads group,
+            PublicImages publicImages,
+            Duration reuse) {
         this.publicImages = publicImages;
         this.authorizations = new Authorizations(reuse);
         this.registry = registry;
@@ -146,7 +151,9 @@ final class RegistryClient {
         Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::in);
         if (failure.isPresent() && isUnanswered(failure.get())) {
             health.failed(startNanos);
-        } else if (fault == null || failure.isPresent() || unwrap(fault).getCause() instanceof CheckedDownloads.RefusedException) {
+        } else if (fault == null
+                || failure.isPresent()
+                || unwrap(fault).getCause() instanceof CheckedDownloads.RefusedException) {
             health.responded();
         }
     }

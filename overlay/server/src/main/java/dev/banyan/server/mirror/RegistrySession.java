@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.util.function.Function;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -19,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** A command's requests to one registry. It answers Basic and Bearer challenges, again whenever a token expires. Blocking; one thread. */
@@ -47,7 +47,8 @@ final class RegistrySession {
         this(origin, registry, headers, stored::find);
     }
 
-    private RegistrySession(Origin origin, Registry registry, Map<String, String> headers, Function<String, Optional<String>> stored) {
+    private RegistrySession(
+            Origin origin, Registry registry, Map<String, String> headers, Function<String, Optional<String>> stored) {
         this.origin = origin;
         this.registry = registry;
         this.stored = stored;
@@ -56,7 +57,8 @@ final class RegistrySession {
     }
 
     /** Returns the {@code Authorization} header that a client without credentials gets for a challenge. */
-    static Optional<String> anonymousToken(Origin origin, Registry registry, OriginAnswer refusal) throws OriginException {
+    static Optional<String> anonymousToken(Origin origin, Registry registry, OriginAnswer refusal)
+            throws OriginException {
         return new RegistrySession(origin, registry, Map.of(), host -> Optional.empty()).authorization(refusal);
     }
 

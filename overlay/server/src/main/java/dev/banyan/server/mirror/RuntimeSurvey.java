@@ -1,14 +1,15 @@
 package dev.banyan.server.mirror;
 
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Optional;
-import java.util.Map;
-import java.io.IOException;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import java.nio.file.Files;
-import java.util.stream.Stream;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
 /** Reads the configuration of a machine's container runtimes, and reports where they bypass the mirror. Blocking. */
 public final class RuntimeSurvey {
     /** The kind of an observation. */
@@ -63,7 +64,8 @@ public final class RuntimeSurvey {
     }
 
     private boolean isInstalled(String program) {
-        return Stream.of("usr/bin", "usr/sbin", "usr/local/bin").anyMatch(path -> Files.exists(root.resolve(path).resolve(program)));
+        return Stream.of("usr/bin", "usr/sbin", "usr/local/bin")
+                .anyMatch(path -> Files.exists(root.resolve(path).resolve(program)));
     }
 
     private void containerd() throws IOException {
@@ -76,29 +78,37 @@ public final class RuntimeSurvey {
         if (!config.hasCri()) {
             declared.ifPresent(directory -> hosts(directory, bypass));
         } else if (config.configPath().isEmpty()) {
-            add(bypass, "containerd may bypass the mirror: " + file + " has no config_path, which containerd 1 needs; set it"
-                    + " to /etc/containerd/certs.d in the registry section of the CRI plugin, and restart containerd");
+            add(
+                    bypass,
+                    "containerd may bypass the mirror: " + file
+                            + " has no config_path, which containerd 1 needs; set it"
+                            + " to /etc/containerd/certs.d in the registry section of the CRI plugin, and restart containerd");
         } else {
             hosts(root.resolve(config.configPath().replaceAll("^/+|:.*", "")), bypass);
         }
     }
 
     private void hosts(Path path, Kind bypass) {
-        settings.containerdPorts().forEach((registry, port) ->
-                examine("containerd", () -> hosts(new HostsDirectory(path), registry, port, bypass)));
+        settings.containerdPorts()
+                .forEach((registry, port) ->
+                        examine("containerd", () -> hosts(new HostsDirectory(path), registry, port, bypass)));
     }
 
     private void hosts(HostsDirectory directory, Registry registry, int port, Kind bypass) throws IOException {
         Optional<Path> current = directory.current(registry);
         HostsFolder folder = current.isPresent() ? HostsFolder.read(current.get()) : directory.target(registry);
-        List<HostsFile.Route> routes = HostsFile.parse(folder.path(), folder.text().orElse("")).routes(registry);
+        List<HostsFile.Route> routes =
+                HostsFile.parse(folder.path(), folder.text().orElse("")).routes(registry);
         String advice = "; run 'banyan mirror setup containerd --write " + directory.root() + "'";
         if (portsOf(registry, port).noneMatch(own -> routes.get(0).leadsTo(HttpUrl.parse("http://127.0.0.1:" + own)))) {
-            add(bypass, "containerd bypasses the mirror for " + registry.name() + ": " + folder.file()
-                    + (folder.text().isEmpty()
-                            ? " does not exist"
-                            : " leads to " + HttpUrl.redact(routes.get(0).url()) + " first, not to 127.0.0.1:" + port)
-                    + advice);
+            add(
+                    bypass,
+                    "containerd bypasses the mirror for " + registry.name() + ": " + folder.file()
+                            + (folder.text().isEmpty()
+                                    ? " does not exist"
+                                    : " leads to "
+                                            + HttpUrl.redact(routes.get(0).url()) + " first, not to 127.0.0.1:" + port)
+                            + advice);
             return;
         }
         add(Kind.USES, "containerd");
@@ -107,15 +117,20 @@ public final class RuntimeSurvey {
                 .flatMap(route -> route.tls().paths().stream())
                 .filter(path -> path.startsWith(directory.root()) && Files.notExists(path))
                 .distinct()
-                .forEach(path -> add(Kind.BROKEN, "containerd cannot pull from " + registry.name() + ": " + folder.file()
-                        + " names " + path + ", which does not exist" + advice));
-        if (folder.original().orElse("").isEmpty() && !HostsPlan.of(directory, registry, port).isRepeatedBy(routes)) {
+                .forEach(path -> add(
+                        Kind.BROKEN,
+                        "containerd cannot pull from " + registry.name() + ": " + folder.file() + " names " + path
+                                + ", which does not exist" + advice));
+        if (folder.original().orElse("").isEmpty()
+                && !HostsPlan.of(directory, registry, port).isRepeatedBy(routes)) {
             add(Kind.BROKEN, folder.file() + " hides other settings or certificates of " + registry.name() + advice);
         }
     }
 
     private Stream<Integer> portsOf(Registry registry, int usual) {
-        return settings.allPorts().stream().filter(port -> port == usual || registry.equals(settings.ports().get(port)));
+        return settings.allPorts().stream()
+                .filter(port ->
+                        port == usual || registry.equals(settings.ports().get(port)));
     }
 
     private void docker() throws IOException {
@@ -125,22 +140,31 @@ public final class RuntimeSurvey {
         DockerDaemon daemon = DockerDaemon.read(root.resolve("etc"));
         String advice = "; see 'banyan mirror setup docker'";
         if (daemon.mirrors().stream().anyMatch(mirror -> MirrorHandler.isAt(settings.port(), mirror))) {
-            add(Kind.BROKEN, "registry-mirrors in " + daemon.file() + " names banyan.mirror.port, which serves pushed images"
-                    + " to Docker and not those of Docker Hub" + advice);
+            add(
+                    Kind.BROKEN,
+                    "registry-mirrors in " + daemon.file() + " names banyan.mirror.port, which serves pushed images"
+                            + " to Docker and not those of Docker Hub" + advice);
         }
         HostsDirectory hosts = new HostsDirectory(root.resolve("etc/docker/certs.d"));
         String first = daemon.mirrors().stream().findFirst().orElse("");
         for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
             Registry registry = entry.getKey();
             boolean isHub = registry.name().equals(Registry.DOCKER_HUB);
-            if (isHub && settings.dockerPort().filter(port -> MirrorHandler.isAt(port, first)).isPresent()) {
+            if (isHub
+                    && settings.dockerPort()
+                            .filter(port -> MirrorHandler.isAt(port, first))
+                            .isPresent()) {
                 add(Kind.USES, "Docker");
             } else if (daemon.settings().at("/features/containerd-snapshotter").asBoolean()) {
                 hosts(hosts, registry, entry.getValue(), Kind.BYPASSES);
             } else {
-                add(Kind.BYPASSES, "Docker bypasses the mirror for " + registry.name() + ": " + daemon.file()
-                        + (isHub ? " does not name it first in registry-mirrors" : " does not enable the containerd image store")
-                        + advice);
+                add(
+                        Kind.BYPASSES,
+                        "Docker bypasses the mirror for " + registry.name() + ": " + daemon.file()
+                                + (isHub
+                                        ? " does not name it first in registry-mirrors"
+                                        : " does not enable the containerd image store")
+                                + advice);
             }
         }
     }
@@ -155,8 +179,10 @@ public final class RuntimeSurvey {
                 if (portsOf(registry, 0).anyMatch(entry::startsWithMirror)) {
                     add(Kind.USES, "podman");
                 } else if (!entry.excludes(registry)) {
-                    add(Kind.BYPASSES, "podman and CRI-O bypass the mirror for " + entry.prefix() + ": " + entry.file()
-                            + " does not name its port in banyan.mirror.ports as the first mirror; see 'banyan mirror setup podman'");
+                    add(
+                            Kind.BYPASSES,
+                            "podman and CRI-O bypass the mirror for " + entry.prefix() + ": " + entry.file()
+                                    + " does not name its port in banyan.mirror.ports as the first mirror; see 'banyan mirror setup podman'");
                 }
             }
         }

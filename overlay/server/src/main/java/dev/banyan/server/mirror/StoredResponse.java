@@ -21,14 +21,21 @@ import java.util.stream.Stream;
  * @param contentKey the cache key of the body; empty if the body follows
  */
 record StoredResponse(
-        int format, long receivedMillis, Freshness freshness, String url, int status, Map<String, List<String>> fields, String contentKey) {
+        int format,
+        long receivedMillis,
+        Freshness freshness,
+        String url,
+        int status,
+        Map<String, List<String>> fields,
+        String contentKey) {
     static final int LINE_BYTES_MAX = 32 * 1024;
 
     private static final int FORMAT = 1;
     private static final ObjectMapper JSON = JsonMapper.builder().build();
 
     static StoredResponse of(ResponseHead head, long receivedMillis, Freshness freshness, String contentKey) {
-        return new StoredResponse(FORMAT, receivedMillis, freshness, head.url().toString(), head.status(), head.headers(), contentKey);
+        return new StoredResponse(
+                FORMAT, receivedMillis, freshness, head.url().toString(), head.status(), head.headers(), contentKey);
     }
 
     /** Takes the place of a response that must not be served, so that an older one of another member is not served either. */
@@ -51,7 +58,11 @@ record StoredResponse(
 
     byte[] entry(byte[] body) throws IOException {
         byte[] line = JSON.writeValueAsBytes(this);
-        return ByteBuffer.allocate(line.length + 1 + body.length).put(line).put((byte) '\n').put(body).array();
+        return ByteBuffer.allocate(line.length + 1 + body.length)
+                .put(line)
+                .put((byte) '\n')
+                .put(body)
+                .array();
     }
 
     /** The status and fields, with the current age. */

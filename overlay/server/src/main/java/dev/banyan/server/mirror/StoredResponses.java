@@ -113,7 +113,9 @@ final class StoredResponses {
         if (bytes == 0) {
             put(request, response, new byte[0]);
         }
-        return bytes == 0 || bytes > BODY_BYTES_MAX ? body : new Recording(body, bytes, whole -> put(request, response, whole));
+        return bytes == 0 || bytes > BODY_BYTES_MAX
+                ? body
+                : new Recording(body, bytes, whole -> put(request, response, whole));
     }
 
     private final class Recording extends InputStream {

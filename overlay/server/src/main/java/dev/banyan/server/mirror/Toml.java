@@ -1,21 +1,21 @@
 package dev.banyan.server.mirror;
 
-import java.nio.file.LinkOption;
-import java.util.List;
-import java.nio.file.Files;
-import java.util.Optional;
-import com.fasterxml.jackson.databind.JsonNode;
-import java.io.IOException;
-import java.nio.file.Path;
-import java.util.stream.Collectors;
-import java.util.Arrays;
-import java.util.Map;
-import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Reads and writes the TOML of container runtimes. The library writes dotted keys, but containerd orders hosts by table headers. */
 final class Toml {
@@ -58,7 +58,9 @@ final class Toml {
 
     /** Returns one line for each key of a table. */
     static String keys(JsonNode table, String indent) {
-        return table.properties().stream().map(entry -> indent + pair(entry) + "\n").collect(Collectors.joining());
+        return table.properties().stream()
+                .map(entry -> indent + pair(entry) + "\n")
+                .collect(Collectors.joining());
     }
 
     private static String pair(Map.Entry<String, JsonNode> entry) {

@@ -2,13 +2,13 @@ package dev.banyan.server.service;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.durable.AtomicFile;
-import java.io.IOException;
-import java.util.Objects;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import dev.banyan.overlay.security.SecretFiles;
-import java.util.Optional;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Objects;
+import java.util.Optional;
 
 /** Keeps root from creating files that the node's user cannot use. All methods block. */
 public final class ServiceFiles {
@@ -25,7 +25,8 @@ public final class ServiceFiles {
             throw new OverlayException("the state directory " + stateDirectory + " belongs to the user " + user
                     + ", who could not use the files of a node that runs as root; "
                     + (Systemd.isRunning() ? "start the service with 'systemctl start banyan', or " : "")
-                    + "run this with 'sudo -u " + user + "'; to run the node as root from now on, give the directory to root with 'chown -R'");
+                    + "run this with 'sudo -u " + user
+                    + "'; to run the node as root from now on, give the directory to root with 'chown -R'");
         });
     }
 
@@ -40,7 +41,11 @@ public final class ServiceFiles {
             int uid = uid(existing);
             String name = Files.getOwner(existing).getName();
             boolean isService = Systemd.isRunning() && (uid <= SYSTEM_UID_MAX || name.equals("banyan"));
-            return uid != 0 && (existing.equals(lastRun) || isService) && !mapsRoot(existing.equals(lastRun) ? state : existing) ? Optional.of(name) : Optional.empty();
+            return uid != 0
+                            && (existing.equals(lastRun) || isService)
+                            && !mapsRoot(existing.equals(lastRun) ? state : existing)
+                    ? Optional.of(name)
+                    : Optional.empty();
         } catch (IOException reportedAtTheStart) {
             return Optional.empty();
         }
@@ -72,10 +77,14 @@ public final class ServiceFiles {
     /** Creates the missing parents of a file, so that the node can enter them. */
     public static void createParents(Path file) throws IOException {
         SecretFiles.refuseForeignLinks(file);
-        AtomicFile.at(Objects.requireNonNull(file.toAbsolutePath().getParent())).withSetup(created -> share(created, "rwxr-xr-x")).createDirectories();
+        AtomicFile.at(Objects.requireNonNull(file.toAbsolutePath().getParent()))
+                .withSetup(created -> share(created, "rwxr-xr-x"))
+                .createDirectories();
     }
 
     private static int uid(Path path) throws IOException {
-        return path.getFileSystem().supportedFileAttributeViews().contains("unix") ? (int) Files.getAttribute(path, "unix:uid") : -1;
+        return path.getFileSystem().supportedFileAttributeViews().contains("unix")
+                ? (int) Files.getAttribute(path, "unix:uid")
+                : -1;
     }
 }

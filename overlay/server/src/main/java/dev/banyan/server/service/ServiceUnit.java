@@ -1,12 +1,12 @@
 package dev.banyan.server.service;
 
-import java.util.regex.Pattern;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The systemd unit {@code banyan.service}.
@@ -21,7 +21,10 @@ public record ServiceUnit(String user, boolean isEnabled) {
     public static Optional<ServiceUnit> of(Path config) {
         try {
             return Systemd.isRunning()
-                    ? parse(Systemd.run(List.of("systemctl", "show", "--property=ExecStart,User,UnitFileState", "banyan.service")), config)
+                    ? parse(
+                            Systemd.run(List.of(
+                                    "systemctl", "show", "--property=ExecStart,User,UnitFileState", "banyan.service")),
+                            config)
                     : Optional.empty();
         } catch (IOException unknown) {
             return Optional.empty();
@@ -40,6 +43,11 @@ public record ServiceUnit(String user, boolean isEnabled) {
     }
 
     private static String property(String properties, String name) {
-        return properties.lines().filter(line -> line.startsWith(name + "=")).map(line -> line.substring(name.length() + 1)).findFirst().orElse("");
+        return properties
+                .lines()
+                .filter(line -> line.startsWith(name + "="))
+                .map(line -> line.substring(name.length() + 1))
+                .findFirst()
+                .orElse("");
     }
 }

@@ -1,15 +1,16 @@
 package dev.banyan.server.service;
 
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import org.slf4j.Logger;
-import java.util.stream.Stream;
-import java.util.List;
-import org.slf4j.LoggerFactory;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /** Runs systemd's programs. All methods block. */
 public final class Systemd {
     private static final Logger LOG = LoggerFactory.getLogger(Systemd.class);

@@ -1,36 +1,38 @@
 package dev.banyan.server.ca;
 
-import dev.banyan.overlay.security.CertificateNames;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.overlay.security.PemFile;
-import java.time.Instant;
-import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import org.junit.jupiter.api.Test;
-import java.util.List;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import dev.banyan.overlay.enrol.EnrolResponse;
-import java.time.Duration;
-import java.nio.file.Path;
-import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
-import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
-import org.bouncycastle.asn1.x509.KeyUsage;
-import org.bouncycastle.asn1.x509.BasicConstraints;
-import org.bouncycastle.asn1.x509.GeneralSubtree;
-import org.bouncycastle.asn1.x509.GeneralName;
-import org.bouncycastle.asn1.x509.NameConstraints;
-import org.bouncycastle.asn1.x509.Extension;
-import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
-import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
-import org.bouncycastle.asn1.x500.X500Name;
-import java.util.Date;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.security.Certificates;
+import dev.banyan.overlay.security.PemFile;
+import dev.banyan.overlay.security.SecretFiles;
+import java.io.IOException;
 import java.math.BigInteger;
+import java.nio.file.Path;
 import java.security.KeyPair;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Date;
+import java.util.List;
+import org.bouncycastle.asn1.x500.X500Name;
+import org.bouncycastle.asn1.x509.AuthorityKeyIdentifier;
+import org.bouncycastle.asn1.x509.BasicConstraints;
+import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.GeneralName;
+import org.bouncycastle.asn1.x509.GeneralSubtree;
+import org.bouncycastle.asn1.x509.KeyUsage;
+import org.bouncycastle.asn1.x509.NameConstraints;
+import org.bouncycastle.asn1.x509.SubjectKeyIdentifier;
 import org.bouncycastle.cert.jcajce.JcaX509CertificateHolder;
+import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
+import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Issues certificates with CAs that other tools have created. */
 class ForeignCaTest {
     private static final X500Name NAME = new X500Name("CN=own");
@@ -46,7 +48,8 @@ class ForeignCaTest {
     void theAuthorityKeyIdentifierIsThatOfTheCa() throws Exception {
         byte[] identifier = {1, 2, 3};
         X509Certificate root = root(
-                isCa(true), Extension.create(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(identifier)));
+                isCa(true),
+                Extension.create(Extension.subjectKeyIdentifier, false, new SubjectKeyIdentifier(identifier)));
         List<X509Certificate> chain = issue(store(root), "a", now);
 
         assertThat(AuthorityKeyIdentifier.fromExtensions(new JcaX509CertificateHolder(chain.get(0)).getExtensions()))
@@ -92,7 +95,9 @@ class ForeignCaTest {
         String name = "a_.".repeat(22) + "a";
         assertRefused(ca, name, now, "valid DNS name");
         CertificateAuthority.Subject subject = new CertificateAuthority.Subject(name, keys.getPublic(), false);
-        assertThat(CertificateNames.of(ca.read().renew(subject, now, now.plus(DAY)).get(0))).containsExactly(name);
+        assertThat(CertificateNames.of(
+                        ca.read().renew(subject, now, now.plus(DAY)).get(0)))
+                .containsExactly(name);
     }
 
     @Test
@@ -115,7 +120,11 @@ class ForeignCaTest {
         EnrolResponse.Granted granted = new EnrolResponse.Granted(
                 issue(store(root(isCa(true))), "a", now),
                 List.of(certificate(other, other, isCa(true))),
-                "banyan", List.of(), List.of(), now, List.of());
+                "banyan",
+                List.of(),
+                List.of(),
+                now,
+                List.of());
         Path state = directory.resolve("state");
 
         assertThatThrownBy(() -> IdentityDirectory.in(state).store("a", granted, null, null))
@@ -124,7 +133,9 @@ class ForeignCaTest {
     }
 
     private void assertRefused(CaDirectory ca, String node, Instant at, String reason) {
-        assertThatThrownBy(() -> issue(ca, node, at)).isInstanceOf(IOException.class).hasMessageContaining(reason);
+        assertThatThrownBy(() -> issue(ca, node, at))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining(reason);
         assertThat(directory.resolve(node)).doesNotExist();
     }
 
@@ -157,7 +168,8 @@ class ForeignCaTest {
         for (Extension extension : extensions) {
             builder.addExtension(extension);
         }
-        return Certificates.decode(builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuer.getPrivate()))
-                .getEncoded());
+        return Certificates.decode(
+                builder.build(new JcaContentSignerBuilder("SHA256withECDSA").build(issuer.getPrivate()))
+                        .getEncoded());
     }
 }

@@ -1,14 +1,15 @@
 package dev.banyan.server.daemon;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Stream;
+
 import dev.banyan.overlay.ClusterView;
-import java.util.List;
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
 import dev.banyan.overlay.TreeSnapshot;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.OptionalDouble;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 
 class ReadinessTest {
     private static final long LATER = Duration.ofMinutes(1).toNanos();
@@ -20,19 +21,37 @@ class ReadinessTest {
     private final Readiness core = new Readiness(false);
 
     private static ClusterView cluster(ClusterView.State state, String... names) {
-        return new ClusterView(state, "", List.of(), Stream.of(names)
-                .map(name -> new ClusterView.Member(name, name + ":1", "Up", true))
-                .toList());
+        return new ClusterView(
+                state,
+                "",
+                List.of(),
+                Stream.of(names)
+                        .map(name -> new ClusterView.Member(name, name + ":1", "Up", true))
+                        .toList());
     }
 
     private static TreeSnapshot tree(Optional<String> parent, String... children) {
-        return new TreeSnapshot("g", "self", Optional.of(parent.orElse("self")), true, parent, Duration.ZERO, Duration.ZERO, OptionalDouble.empty(), 4,
-                Stream.of(children).map(name -> new TreeSnapshot.Child(name, Duration.ZERO)).toList(),
-                Stream.of(children).map(name -> new TreeSnapshot.Node(name, "self")).toList());
+        return new TreeSnapshot(
+                "g",
+                "self",
+                Optional.of(parent.orElse("self")),
+                true,
+                parent,
+                Duration.ZERO,
+                Duration.ZERO,
+                OptionalDouble.empty(),
+                4,
+                Stream.of(children)
+                        .map(name -> new TreeSnapshot.Child(name, Duration.ZERO))
+                        .toList(),
+                Stream.of(children)
+                        .map(name -> new TreeSnapshot.Node(name, "self"))
+                        .toList());
     }
 
     private boolean isReady(long nowNanos, ClusterView cluster, TreeSnapshot tree, List<String> listed) {
-        return core.judge(nowNanos, new Readiness.Facts(cluster, tree, listed, true)).ok();
+        return core.judge(nowNanos, new Readiness.Facts(cluster, tree, listed, true))
+                .ok();
     }
 
     @Test
@@ -44,7 +63,8 @@ class ReadinessTest {
 
     @Test
     void aFounderIsReadyAtOnce() {
-        assertThat(isReady(0, cluster(ClusterView.State.MEMBER, "self"), ALONE, List.of("self"))).isTrue();
+        assertThat(isReady(0, cluster(ClusterView.State.MEMBER, "self"), ALONE, List.of("self")))
+                .isTrue();
     }
 
     @Test
@@ -55,7 +75,8 @@ class ReadinessTest {
 
     @Test
     void aNodeIsNotReadyUntilEveryCoreNodeReachesIt() {
-        assertThat(core.judge(0, new Readiness.Facts(JOINED, CHILD, BOTH, false)).problems())
+        assertThat(core.judge(0, new Readiness.Facts(JOINED, CHILD, BOTH, false))
+                        .problems())
                 .containsExactly("not yet reached by every core node");
     }
 
@@ -63,15 +84,22 @@ class ReadinessTest {
     void aNodeStaysReadyWhenTheRootFailsButMustArriveAgainAfterADowning() {
         assertThat(isReady(0, JOINED, CHILD, BOTH)).isTrue();
         assertThat(isReady(0, JOINED, ALONE, BOTH)).isTrue();
-        assertThat(isReady(0, cluster(ClusterView.State.REBUILDING, "self"), ALONE, BOTH)).isFalse();
+        assertThat(isReady(0, cluster(ClusterView.State.REBUILDING, "self"), ALONE, BOTH))
+                .isFalse();
         assertThat(isReady(LATER, JOINED, ALONE, BOTH)).isFalse();
     }
 
     @Test
     void anEdgeNodeNeedsASeedOrANeighbour() {
         Readiness edge = new Readiness(true);
-        assertThat(edge.judge(0, new Readiness.Facts(JOINED, ALONE, List.of(), true)).ok()).isTrue();
-        assertThat(edge.judge(0, new Readiness.Facts(JOINED, CHILD, List.of(), false)).ok()).isTrue();
-        assertThat(edge.judge(0, new Readiness.Facts(JOINED, ALONE, List.of(), false)).ok()).isFalse();
+        assertThat(edge.judge(0, new Readiness.Facts(JOINED, ALONE, List.of(), true))
+                        .ok())
+                .isTrue();
+        assertThat(edge.judge(0, new Readiness.Facts(JOINED, CHILD, List.of(), false))
+                        .ok())
+                .isTrue();
+        assertThat(edge.judge(0, new Readiness.Facts(JOINED, ALONE, List.of(), false))
+                        .ok())
+                .isFalse();
     }
 }

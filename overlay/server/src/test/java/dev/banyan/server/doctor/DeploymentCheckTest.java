@@ -1,18 +1,25 @@
 package dev.banyan.server.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import dev.banyan.overlay.status.NodeStatus;
 import java.util.List;
+import org.junit.jupiter.api.Test;
+
 class DeploymentCheckTest {
     private static List<Finding> examine(String state, boolean behind, boolean unhealthy) {
-        return DeploymentCheck.run(List.of(new NodeStatus.Deployment("shop", 1, state, "", behind, false, "live", unhealthy)));
+        return DeploymentCheck.run(
+                List.of(new NodeStatus.Deployment("shop", 1, state, "", behind, false, "live", unhealthy)));
     }
 
     @Test
     void reportsWhatNeedsAnOperator() {
         for (String state : List.of("FAILED", "DRIFTED", "UNCHANGED")) {
-            assertThat(examine(state, true, false)).singleElement().matches(Finding::problem).asString().contains("'banyan deployments shop --environment live'");
+            assertThat(examine(state, true, false))
+                    .singleElement()
+                    .matches(Finding::problem)
+                    .asString()
+                    .contains("'banyan deployments shop --environment live'");
         }
         assertThat(examine("FAILED", false, true).toString()).contains("health check");
     }

@@ -1,19 +1,20 @@
 package dev.banyan.server.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.Collectors;
+
+import com.typesafe.config.ConfigFactory;
 import dev.banyan.server.mirror.ContainerdSetup;
 import dev.banyan.server.mirror.MirrorProbe;
 import dev.banyan.server.mirror.MirrorSettings;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
+import dev.banyan.tree.config.Section;
 import java.io.IOException;
-import org.junit.jupiter.api.io.TempDir;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.nio.file.Files;
-import com.typesafe.config.ConfigFactory;
-import dev.banyan.tree.config.Section;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class MirrorCheckTest {
     private static final List<MirrorProbe> UNUSED = List.of(new MirrorProbe("docker.io", Optional.empty(), true));
@@ -23,7 +24,9 @@ class MirrorCheckTest {
 
     private static MirrorSettings settings(String more) {
         return MirrorSettings.from(Section.at(
-                ConfigFactory.parseString("m { port = 5000, registries = [docker.io], ports { \"5001\" = docker.io }\n" + more + "}"), "m"));
+                ConfigFactory.parseString(
+                        "m { port = 5000, registries = [docker.io], ports { \"5001\" = docker.io }\n" + more + "}"),
+                "m"));
     }
 
     private Path put(String name, String text) throws IOException {
@@ -64,7 +67,8 @@ class MirrorCheckTest {
         assertThat(findings(pod, UNUSED)).startsWith("PROBLEM containerd bypasses");
         write("");
         assertThat(findings(pod, UNUSED)).startsWith("note").contains("config_path");
-        assertThat(findings(pod, List.of(new MirrorProbe("docker.io", Optional.empty(), false)))).isEmpty();
+        assertThat(findings(pod, List.of(new MirrorProbe("docker.io", Optional.empty(), false))))
+                .isEmpty();
         assertThat(findings(pod, List.of(new MirrorProbe("docker.io", Optional.of("not trusted"), false))))
                 .contains("PROBLEM", "not trusted");
     }
@@ -91,7 +95,9 @@ class MirrorCheckTest {
         assertThat(findings()).contains("names banyan.mirror.port");
         put("etc/docker/daemon.json", "{\"registry-mirrors\": [\"http://localhost:5001/\"]}");
         assertThat(findings()).hasLineCount(1).startsWith("note podman");
-        put("etc/containers/registries.conf", "[[registry]]\nlocation = 'docker.io'\n[[registry.mirror]]\nlocation = '127.0.0.1:5001'");
+        put(
+                "etc/containers/registries.conf",
+                "[[registry]]\nlocation = 'docker.io'\n[[registry.mirror]]\nlocation = '127.0.0.1:5001'");
         assertThat(findings()).isEmpty();
     }
 }

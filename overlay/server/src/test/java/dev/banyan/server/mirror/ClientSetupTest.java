@@ -90,7 +90,9 @@ class ClientSetupTest {
     @Test
     void dockerKeepsItsSettingsAndItsOtherMirrors(@TempDir Path etc) throws IOException {
         Path file = Files.createDirectory(etc.resolve("docker")).resolve("daemon.json");
-        Files.writeString(file, "{\"data-root\": \"/d\", \"registry-mirrors\": [\"https://c.test\", \"http://localhost:5000/\"]}");
+        Files.writeString(
+                file,
+                "{\"data-root\": \"/d\", \"registry-mirrors\": [\"https://c.test\", \"http://localhost:5000/\"]}");
         assertThat(setup(ClientSetup.Client.DOCKER, "", "\"5001\" = docker.io", Optional.empty(), etc))
                 .contains("\"data-root\": \"/d\",", "[\"http://127.0.0.1:5001\",\"https://c.test\"]");
         Files.writeString(file, "{");
@@ -112,7 +114,9 @@ class ClientSetupTest {
                 """);
         String ports = "\"5001\" = a.corp.test, \"5002\" = b.test, \"5003\" = r.test";
         String printed = setup(ClientSetup.Client.PODMAN, "", ports, Optional.empty(), etc);
-        assertThat(printed).doesNotContain(":5002", ":5003").contains("No entry for b.test", "No entry for r.test", """
+        assertThat(printed)
+                .doesNotContain(":5002", ":5003")
+                .contains("No entry for b.test", "No entry for r.test", """
                 /99-own_mirror.conf
                 [[registry]]
                 location = "a.corp.test"
@@ -131,6 +135,7 @@ class ClientSetupTest {
                 location = "127.0.0.1:5001/team"
                 """);
         Files.writeString(directory.resolve("99-own_mirror.conf"), printed);
-        assertThat(setup(ClientSetup.Client.PODMAN, "", ports, Optional.empty(), etc)).doesNotContain("[[registry]]");
+        assertThat(setup(ClientSetup.Client.PODMAN, "", ports, Optional.empty(), etc))
+                .doesNotContain("[[registry]]");
     }
 }

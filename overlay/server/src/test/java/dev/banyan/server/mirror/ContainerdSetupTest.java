@@ -1,27 +1,28 @@
 package dev.banyan.server.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
-import java.nio.file.Files;
-import dev.banyan.overlay.fetch.origin.TlsFiles;
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.io.IOException;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.ArrayList;
-import dev.banyan.overlay.durable.AtomicFile;
-import java.util.Map;
-import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.tree.config.Section;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -84,8 +85,10 @@ class ContainerdSetupTest {
         Map<Path, String> files = new TreeMap<>();
         try (Stream<Path> all = Files.walk(root)) {
             for (Path path : all.toList()) {
-                files.put(path, PosixFilePermissions.toString(Files.getPosixFilePermissions(path))
-                        + (Files.isDirectory(path) ? "" : Files.readString(path)));
+                files.put(
+                        path,
+                        PosixFilePermissions.toString(Files.getPosixFilePermissions(path))
+                                + (Files.isDirectory(path) ? "" : Files.readString(path)));
             }
         }
         return files;
@@ -93,12 +96,18 @@ class ContainerdSetupTest {
 
     private List<HostsFile.Route> routes() throws IOException {
         Path folder = new HostsDirectory(root).current(REGISTRY).orElseThrow();
-        return HostsFile.parse(folder, Files.readString(folder.resolve("hosts.toml"))).routes(REGISTRY);
+        return HostsFile.parse(folder, Files.readString(folder.resolve("hosts.toml")))
+                .routes(REGISTRY);
     }
 
     private void useCaFile(Path directory) throws Exception {
-        X509Bundle ca = new CertificateBuilder().ecp256().subject("CN=CA").setIsCertificateAuthority(true).buildSelfSigned();
-        caFile = Optional.of(Files.writeString(directory.resolve("ca.pem"), ca.getCertificatePEM() + ca.getPrivateKeyPEM()));
+        X509Bundle ca = new CertificateBuilder()
+                .ecp256()
+                .subject("CN=CA")
+                .setIsCertificateAuthority(true)
+                .buildSelfSigned();
+        caFile = Optional.of(
+                Files.writeString(directory.resolve("ca.pem"), ca.getCertificatePEM() + ca.getPrivateKeyPEM()));
     }
 
     private void assertIdempotentAndUndoneTo(Map<Path, String> before) throws IOException {
@@ -123,15 +132,27 @@ class ContainerdSetupTest {
         write();
 
         assertThat(routes().get(0).url()).isEqualTo(MIRROR);
-        assertThat(routes().get(0).settings().at("/header/Authorization").asText()).isEqualTo("Basic eDp5");
+        assertThat(routes().get(0).settings().at("/header/Authorization").asText())
+                .isEqualTo("Basic eDp5");
         assertThat(routes().stream().skip(1)).isEqualTo(routes);
-        assertThat(snapshot().values()).filteredOn(text -> text.contains("eDp5")).allMatch(text -> text.startsWith("rw-------"));
+        assertThat(snapshot().values())
+                .filteredOn(text -> text.contains("eDp5"))
+                .allMatch(text -> text.startsWith("rw-------"));
         assertThat(String.join("\n", said)).contains(file.toString(), "r.test:5000=https://cache.test");
         assertIdempotentAndUndoneTo(before);
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "\n", "# no line break", "skip_verify = true", "[host]", "a = 1\r\n  [host.'b']\r\n", "a = '''\n[x]\n'''\n"})
+    @ValueSource(
+            strings = {
+                "",
+                "\n",
+                "# no line break",
+                "skip_verify = true",
+                "[host]",
+                "a = 1\r\n  [host.'b']\r\n",
+                "a = '''\n[x]\n'''\n"
+            })
     void undoRestoresEveryByte(String text) throws IOException {
         put(OWN, text);
         Map<Path, String> before = snapshot();
@@ -141,7 +162,14 @@ class ContainerdSetupTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"server = 'https://cache.test'", "capabilities = ['push']", "not toml", "host = { a = {} }", "[host.'http://localhost:5050']"})
+    @ValueSource(
+            strings = {
+                "server = 'https://cache.test'",
+                "capabilities = ['push']",
+                "not toml",
+                "host = { a = {} }",
+                "[host.'http://localhost:5050']"
+            })
     void aFileThatExcludesTheRegistryOrNeedsNoChangeIsKeptAndNamed(String text) throws IOException {
         Path file = put("r.test:5000/hosts.toml", text);
         Map<Path, String> before = snapshot();
@@ -169,7 +197,8 @@ class ContainerdSetupTest {
     @ParameterizedTest
     @ValueSource(strings = {"r.test:5000", "_default"})
     void certificatesFoundByExtensionApplyToContainerdAndTheNode(String folder) throws IOException {
-        List<Path> files = List.of(put(folder + "/ca.crt", ""), put(folder + "/me.cert", ""), put(folder + "/me.key", ""));
+        List<Path> files =
+                List.of(put(folder + "/ca.crt", ""), put(folder + "/me.cert", ""), put(folder + "/me.key", ""));
         Map<Path, String> before = snapshot();
         write();
         assertThat(routes().get(1).tls().paths()).isEqualTo(files);
@@ -182,7 +211,10 @@ class ContainerdSetupTest {
     @Test
     void theNodeUsesOnlyTheCertificatesOfItsOwnRoute() throws IOException {
         Path file = put(OWN, COMPANY);
-        assertThat(settings("r.test:5000=https://cache.test").tls().of(HttpUrl.parse("https://cache.test")).paths())
+        assertThat(settings("r.test:5000=https://cache.test")
+                        .tls()
+                        .of(HttpUrl.parse("https://cache.test"))
+                        .paths())
                 .containsExactly(file.resolveSibling("cache.pem"));
     }
 
@@ -192,7 +224,9 @@ class ContainerdSetupTest {
         Map<Path, String> before = snapshot();
         write();
         Path copy = root.resolve("r.test_5000_/banyan-ca.pem");
-        assertThat(routes()).hasSize(2).allSatisfy(route -> assertThat(route.tls().paths()).containsExactly(copy));
+        assertThat(routes())
+                .hasSize(2)
+                .allSatisfy(route -> assertThat(route.tls().paths()).containsExactly(copy));
         assertThat(copy).content().contains("CERTIFICATE").doesNotContain("KEY");
         assertIdempotentAndUndoneTo(before);
     }
@@ -201,7 +235,10 @@ class ContainerdSetupTest {
     void undoKeepsLaterEditsAndTheFilesThatTheyNeed(@TempDir Path pod) throws Exception {
         useCaFile(pod);
         write();
-        put(OWN, Files.readString(root.resolve(OWN)).replace("server =", "skip_verify = true\nserver =") + "[host.'b']\n");
+        put(
+                OWN,
+                Files.readString(root.resolve(OWN)).replace("server =", "skip_verify = true\nserver =")
+                        + "[host.'b']\n");
         List<HostsFile.Route> edited = routes();
         write();
         assertThat(routes()).isEqualTo(edited);

@@ -44,7 +44,8 @@ class FreshnessTest {
             302 | Cache-Control: max-age=99                                       | true  | true
             """)
     void theStrictestResponseOfAChainDecidesAfterAMinute(int status, String lines, boolean isFresh, boolean isUsable) {
-        Freshness freshness = Freshness.of(List.of(response(status, lines), response(200, "Cache-Control: max-age=999")), NOW);
+        Freshness freshness =
+                Freshness.of(List.of(response(status, lines), response(200, "Cache-Control: max-age=999")), NOW);
 
         assertThat(freshness.isFreshAt(NOW + 60_000)).isEqualTo(isFresh);
         assertThat(freshness.isUsableAt(NOW + 60_000)).isEqualTo(isUsable);

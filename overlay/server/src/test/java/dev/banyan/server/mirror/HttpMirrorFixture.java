@@ -46,11 +46,12 @@ abstract class HttpMirrorFixture {
         cache = new ContentCache(directory.resolve("a/content"), Long.MAX_VALUE);
         certificates = directory.resolve("certificates");
         filesPort = FreePorts.next();
-        Path config = Files.writeString(
-                directory.resolve("a.conf"), """
+        Path config = Files.writeString(directory.resolve("a.conf"), """
                 banyan { name = a, light = on, state-directory = "%s", mirror.http { "%d" = "%s", "%d" = "%s" } }
-                """.formatted(directory.resolve("a"), port, origin.uri("/repo/"), filesPort, files.uri("")));
-        node = StandaloneNode.start(NodeConfig.load(config, List.of("banyan.origin.certificates-directory=\"" + certificates + "\"")));
+                """.formatted(
+                        directory.resolve("a"), port, origin.uri("/repo/"), filesPort, files.uri("")));
+        node = StandaloneNode.start(
+                NodeConfig.load(config, List.of("banyan.origin.certificates-directory=\"" + certificates + "\"")));
     }
 
     @AfterAll
@@ -78,7 +79,6 @@ abstract class HttpMirrorFixture {
             return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         }
     }
-
 
     /** Serves a file with these header names and values. */
     static void serve(String path, String content, String... fields) {

@@ -31,7 +31,11 @@ class HttpMirrorNodesTest {
     static void start(@TempDir Path root) throws IOException {
         origin = new WebServer();
         nodes = new MirrorPair(
-                root, List.of(origin.uri("")), "banyan.origin.limit=8MiB", "banyan.origin.segment-size=1MiB", "banyan.origin.first-byte-timeout=7s");
+                root,
+                List.of(origin.uri("")),
+                "banyan.origin.limit=8MiB",
+                "banyan.origin.segment-size=1MiB",
+                "banyan.origin.first-byte-timeout=7s");
     }
 
     @AfterAll
@@ -74,7 +78,8 @@ class HttpMirrorNodesTest {
 
         assertThat(stale.join().body()).isEqualTo("stale");
         assertThat(Duration.ofNanos(System.nanoTime() - startNanos)).isGreaterThanOrEqualTo(Duration.ofSeconds(7));
-        assertThat(fresh).isCompletedWithValueMatching(response -> response.body().equals("fresh"));
+        assertThat(fresh)
+                .isCompletedWithValueMatching(response -> response.body().equals("fresh"));
         assertThat(nodes.get(0, "/stale").join().body()).isEqualTo("stale");
     }
 
@@ -89,7 +94,10 @@ class HttpMirrorNodesTest {
             });
             origin.answer("/new", exchange -> {
                 boolean isAllowed = exchange.getRequestHeaders().containsKey("Authorization");
-                exchange.getResponseHeaders().set("Location", cdn.uri("/blob?sig=" + UUID.randomUUID()).toString());
+                exchange.getResponseHeaders()
+                        .set(
+                                "Location",
+                                cdn.uri("/blob?sig=" + UUID.randomUUID()).toString());
                 exchange.getResponseHeaders().set("X-Error-Code", isAllowed ? "" : "GatedRepo");
                 exchange.sendResponseHeaders(isAllowed ? 302 : 401, -1);
             });
@@ -98,9 +106,12 @@ class HttpMirrorNodesTest {
             var first = nodes.get(0, path, "Authorization", "Bearer one");
             var second = nodes.get(1, path, "Authorization", "Bearer two");
 
-            assertThat(Sha256.hex(first.join().body())).isEqualTo(Sha256.hex(second.join().body())).isEqualTo(Sha256.hex(content));
+            assertThat(Sha256.hex(first.join().body()))
+                    .isEqualTo(Sha256.hex(second.join().body()))
+                    .isEqualTo(Sha256.hex(content));
             assertThat(cdn.sentBytes()).isLessThan(content.length() * 11L / 10);
-            assertThat(nodes.get(1, path).join().headers().firstValue("X-Error-Code")).contains("GatedRepo");
+            assertThat(nodes.get(1, path).join().headers().firstValue("X-Error-Code"))
+                    .contains("GatedRepo");
         }
     }
 
@@ -116,7 +127,8 @@ class HttpMirrorNodesTest {
                     server.send(exchange, bytes(LARGE), TAG);
                 });
                 origin.answer("/package", exchange -> {
-                    exchange.getResponseHeaders().set("Location", server.uri("/package").toString());
+                    exchange.getResponseHeaders()
+                            .set("Location", server.uri("/package").toString());
                     exchange.sendResponseHeaders(302, -1);
                 });
                 assertThat(nodes.get(node, "/package").join().body()).isEqualTo(LARGE);

@@ -41,7 +41,8 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
         assertThat(response.body()).isEqualTo(content);
         assertThat(response.headers().firstValueAsLong("Age").orElseThrow()).isGreaterThanOrEqualTo(500);
         assertThat(response.headers().firstValue("Cache-Status")).isPresent();
-        assertThat(send("HEAD", path).headers().firstValueAsLong("Content-Length")).hasValue(length);
+        assertThat(send("HEAD", path).headers().firstValueAsLong("Content-Length"))
+                .hasValue(length);
         assertThat(send("GET", path, "Range", "bytes=2-4").body()).isEqualTo("234");
         assertThat(statusInOutage("Range", "bytes=100000-")).isEqualTo(416);
         assertThat(statusInOutage("If-None-Match", tag)).isEqualTo(304);
@@ -86,7 +87,9 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
 
     @Test
     void aClientCertificateOfTheNodeIsACredential() throws Exception {
-        Files.createFile(Files.createDirectories(certificates.resolve(files.uri("").getAuthority())).resolve("a.cert"));
+        Files.createFile(
+                Files.createDirectories(certificates.resolve(files.uri("").getAuthority()))
+                        .resolve("a.cert"));
         files.file(path, bytes("secret"), TAG);
         origin.answer("/repo" + path, exchange -> {
             exchange.getResponseHeaders().set("Location", files.uri(path).toString());
@@ -101,7 +104,8 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
     void anOlderResponseOfAnotherMemberDoesNotUndoADenial() throws Exception {
         HttpUrl url = HttpUrl.of(origin.uri("/repo" + path));
         String key = StoredResponses.keyOf(new OriginRequest(url, Map.of(), Optional.empty()));
-        byte[] older = StoredResponse.of(new ResponseHead(url, 200, Map.of(), Map.of()), 1, new Freshness(1, 1, Long.MAX_VALUE), "")
+        byte[] older = StoredResponse.of(
+                        new ResponseHead(url, 200, Map.of(), Map.of()), 1, new Freshness(1, 1, Long.MAX_VALUE), "")
                 .entry(bytes("old"));
         cache.put(key, older);
         assertThat(statusInOutage()).isEqualTo(200);
@@ -147,8 +151,16 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
                 """);
 
         assertThat(StoredResponse.parse(entry))
-                .isEqualTo(new StoredResponse(1, 2000, new Freshness(1000, 3000, 4000), "https://origin.test/f", 200, Map.of("ETag", List.of("1")), ""));
+                .isEqualTo(new StoredResponse(
+                        1,
+                        2000,
+                        new Freshness(1000, 3000, 4000),
+                        "https://origin.test/f",
+                        200,
+                        Map.of("ETag", List.of("1")),
+                        ""));
         assertThat(entry.length - StoredResponse.bodyOffset(entry)).isEqualTo(5);
-        assertThatThrownBy(() -> StoredResponse.parse(bytes("{\"format\":2}\n"))).hasMessageContaining("format 1");
+        assertThatThrownBy(() -> StoredResponse.parse(bytes("{\"format\":2}\n")))
+                .hasMessageContaining("format 1");
     }
 }

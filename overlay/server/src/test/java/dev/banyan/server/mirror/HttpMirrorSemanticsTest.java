@@ -30,7 +30,8 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
         assertThat(part.headers().firstValue("Content-Range")).contains("bytes 3-70003/100000");
         assertThat(send("GET", "/ranges", "Range", "bytes=-3").body()).isEqualTo("789");
         assertThat(send("GET", "/ranges", "Range", "bytes=99998-200000").body()).isEqualTo("89");
-        assertThat(send("GET", "/ranges", "Range", "bytes=1-2", "If-Range", TAG).body()).isEqualTo(LARGE);
+        assertThat(send("GET", "/ranges", "Range", "bytes=1-2", "If-Range", TAG).body())
+                .isEqualTo(LARGE);
         assertThat(asked("/ranges")).containsOnlyOnce("GET");
 
         serve("/ranges", LARGE.replace('1', 'x'));
@@ -43,14 +44,16 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
     void aDigestUrlAndItsRangesNeedAnAuthorizedGet() throws Exception {
         String path = "/" + Sha256.of(bytes(LARGE));
         origin.answer("/repo" + path, exchange -> {
-            if (exchange.getRequestMethod().equals("HEAD") || exchange.getRequestHeaders().containsKey("X-JFrog-Art-Api")) {
+            if (exchange.getRequestMethod().equals("HEAD")
+                    || exchange.getRequestHeaders().containsKey("X-JFrog-Art-Api")) {
                 origin.send(exchange, bytes(LARGE), TAG);
             } else {
                 exchange.sendResponseHeaders(403, -1);
             }
         });
 
-        assertThat(send("GET", path, "X-JFrog-Art-Api", "key").headers().firstValue(Blob.SOURCE)).isPresent();
+        assertThat(send("GET", path, "X-JFrog-Art-Api", "key").headers().firstValue(Blob.SOURCE))
+                .isPresent();
         assertThat(send("GET", path).statusCode()).isEqualTo(403);
         assertThat(send("GET", path, "Range", "bytes=1-90000").statusCode()).isEqualTo(403);
     }
@@ -68,7 +71,9 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
             exchange.sendResponseHeaders(404, -1);
         });
 
-        raw("/fields", "localhost\r\nX-Key: k\r\nCookie: c\r\nX-HTTP-Method-Override: PUT\r\nConnection: hop\r\nHop: 1");
+        raw(
+                "/fields",
+                "localhost\r\nX-Key: k\r\nCookie: c\r\nX-HTTP-Method-Override: PUT\r\nConnection: hop\r\nHop: 1");
 
         assertThat(received.get(0)).contains("X-key", "Via").doesNotContain("Cookie", "X-http-method-override", "Hop");
         assertThat(received.get(1)).doesNotContain("X-key");
@@ -108,15 +113,22 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
     @ParameterizedTest
     @CsvSource({"'br, gzip', gzip", "gzip;q=0.5, gzip", "gzip;q=0.0, identity", "identity, identity"})
     void negotiatesCompressionForUnsharedResponses(String accepted, String requested) throws Exception {
-        origin.answer("/repo/negotiated", exchange ->
-                origin.send(exchange, bytes(String.valueOf(exchange.getRequestHeaders().getFirst("Accept-Encoding"))), "W/" + TAG));
+        origin.answer(
+                "/repo/negotiated",
+                exchange -> origin.send(
+                        exchange,
+                        bytes(String.valueOf(exchange.getRequestHeaders().getFirst("Accept-Encoding"))),
+                        "W/" + TAG));
 
-        assertThat(send("GET", "/negotiated", "Accept-Encoding", accepted).body()).isEqualTo(requested);
+        assertThat(send("GET", "/negotiated", "Accept-Encoding", accepted).body())
+                .isEqualTo(requested);
     }
 
     @Test
     void acceptsTheCharactersThatClientsDoNotEscape() throws IOException {
-        origin.answer("/repo/ä[1]", exchange -> origin.send(exchange, bytes(exchange.getRequestURI().getRawQuery()), TAG));
+        origin.answer(
+                "/repo/ä[1]",
+                exchange -> origin.send(exchange, bytes(exchange.getRequestURI().getRawQuery()), TAG));
 
         assertThat(raw("/ä[1]?q[]=a|b", "localhost")).endsWith("q[]=a%7Cb");
         assertThat(raw("/..\\x", "localhost")).startsWith("HTTP/1.1 400");
@@ -145,7 +157,8 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
         AtomicInteger turn = new AtomicInteger();
         files.otherwise(exchange -> files.send(exchange, bytes(LARGE), TAG));
         origin.answer("/repo/redirector", exchange -> {
-            exchange.getResponseHeaders().set("Location", files.uri("/" + turn.incrementAndGet()).toString());
+            exchange.getResponseHeaders()
+                    .set("Location", files.uri("/" + turn.incrementAndGet()).toString());
             exchange.sendResponseHeaders(302, -1);
         });
 
@@ -184,20 +197,27 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
             exchange.sendResponseHeaders(307, -1);
         });
         origin.answer("/repo/echo", exchange -> {
-            exchange.getResponseHeaders().put("Content-Type", exchange.getRequestHeaders().get("Content-Type"));
+            exchange.getResponseHeaders()
+                    .put("Content-Type", exchange.getRequestHeaders().get("Content-Type"));
             origin.send(exchange, exchange.getRequestBody().readAllBytes(), TAG);
         });
 
-        assertThat(post("/api/models/a/old/paths-info/refs%2Fpr%2F1", "[{\"xetHash\":1}]").body()).isEqualTo("[{}]");
+        assertThat(post("/api/models/a/old/paths-info/refs%2Fpr%2F1", "[{\"xetHash\":1}]")
+                        .body())
+                .isEqualTo("[{}]");
         assertThat(asked("/echo")).containsExactly("POST");
         assertThat(post("/api/models/a/b/commit/main", "").statusCode()).isEqualTo(405);
-        assertThat(post("/api/models/a/b/commit/paths-info/main", "").statusCode()).isEqualTo(405);
+        assertThat(post("/api/models/a/b/commit/paths-info/main", "").statusCode())
+                .isEqualTo(405);
     }
 
     @Test
     void relaysAuditsUpToTheSizeLimitAndNeverFromTheCache() throws Exception {
         String path = "/-/npm/v1/security/advisories/bulk";
-        origin.answer("/repo" + path, exchange -> origin.send(exchange, bytes(Sha256.of(exchange.getRequestBody().readAllBytes())), TAG));
+        origin.answer(
+                "/repo" + path,
+                exchange -> origin.send(
+                        exchange, bytes(Sha256.of(exchange.getRequestBody().readAllBytes())), TAG));
         String body = "x".repeat(HttpExchange.BODY_BYTES_MAX);
 
         assertThat(post(path, body + "x").statusCode()).isEqualTo(413);
@@ -219,7 +239,9 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
 
         HttpResponse<String> response = send("HEAD", "/linked", "User-Agent", "unknown/None; hf_hub/1.0");
         assertThat(response.statusCode()).isEqualTo(200);
-        assertThat(response.headers().map()).containsEntry("Content-Length", List.of("7")).containsKey("X-Linked-Etag");
+        assertThat(response.headers().map())
+                .containsEntry("Content-Length", List.of("7"))
+                .containsKey("X-Linked-Etag");
         assertThat(asked("/cdn")).isEmpty();
     }
 }

@@ -1,7 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.time.Duration;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -14,9 +12,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -99,7 +99,14 @@ class ImageRegistryTest {
     private ImageRegistry registry(String reference, Map<String, String> headers) {
         Registry registry = Registry.parse(server.uri("").toString());
         MirrorSettings settings = new MirrorSettings(
-                0, new TreeMap<>(), new TreeMap<>(Map.of(5000, registry)), false, new TreeMap<>(), List.of(), Optional.empty(), Duration.ZERO);
+                0,
+                new TreeMap<>(),
+                new TreeMap<>(Map.of(5000, registry)),
+                false,
+                new TreeMap<>(),
+                List.of(),
+                Optional.empty(),
+                Duration.ZERO);
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),

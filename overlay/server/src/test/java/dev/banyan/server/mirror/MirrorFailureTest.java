@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.time.Duration;
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -34,6 +33,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -180,8 +180,14 @@ class MirrorFailureTest {
                 return fromGroup(FetchOptions.defaults());
             }
         };
-        PublicImages none = new PublicImages(Registry.parse(url), Duration.ZERO, origins, new StoredResponses(() -> null), key -> notShared());
-        mirror = MirrorServer.start(settings, named -> new RegistryClient(named, origins, downloads, none, Duration.ZERO), key -> notShared(), origins, repository -> List.of());
+        PublicImages none = new PublicImages(
+                Registry.parse(url), Duration.ZERO, origins, new StoredResponses(() -> null), key -> notShared());
+        mirror = MirrorServer.start(
+                settings,
+                named -> new RegistryClient(named, origins, downloads, none, Duration.ZERO),
+                key -> notShared(),
+                origins,
+                repository -> List.of());
     }
 
     private CompletionStage<FetchedContent> fromGroup(FetchOptions options) {

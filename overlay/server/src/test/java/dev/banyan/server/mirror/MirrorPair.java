@@ -55,7 +55,10 @@ final class MirrorPair implements AutoCloseable {
 
     private void awaitTree() {
         for (String name : NAMES) {
-            await().untilAsserted(() -> assertThat(new ObjectMapper().readTree(nodes.at(name, "tree", "--json").succeeds().out()).path("nodes"))
+            await().untilAsserted(() -> assertThat(new ObjectMapper()
+                            .readTree(
+                                    nodes.at(name, "tree", "--json").succeeds().out())
+                            .path("nodes"))
                     .hasSize(2));
         }
     }
@@ -69,14 +72,17 @@ final class MirrorPair implements AutoCloseable {
     /** Returns what {@code mirror setup} prints for the first origin. */
     String setup(int node, String client) throws IOException {
         Path config = Files.writeString(root.resolve("setup.conf"), "banyan.name = a\n" + entry(node, 0));
-        return TokenCluster.run("mirror", "setup", client, "--node", config.toString()).succeeds().out();
+        return TokenCluster.run("mirror", "setup", client, "--node", config.toString())
+                .succeeds()
+                .out();
     }
 
     /** Requests a path of the first origin. */
     CompletableFuture<HttpResponse<String>> get(int node, String path, String... headers) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port(node, 0) + path));
         return HttpMirrorFixture.CLIENT.sendAsync(
-                (headers.length > 0 ? request.headers(headers) : request).build(), HttpResponse.BodyHandlers.ofString());
+                (headers.length > 0 ? request.headers(headers) : request).build(),
+                HttpResponse.BodyHandlers.ofString());
     }
 
     @Override

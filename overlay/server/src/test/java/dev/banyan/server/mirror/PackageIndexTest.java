@@ -52,14 +52,20 @@ class PackageIndexTest extends HttpMirrorFixture {
     @Test
     void rewritesOnlyTheFileLinksOfAJsonIndex() throws Exception {
         String page = "{\"url\":\"FILES/a\",\"n\":1.10,\"files\":[{\"url\":\"LINK/f\"}]}";
-        serve("/simple/json/", expand(page.replace("LINK", "FILES")), "Content-Type", "application/vnd.pypi.simple.v1+json");
+        serve(
+                "/simple/json/",
+                expand(page.replace("LINK", "FILES")),
+                "Content-Type",
+                "application/vnd.pypi.simple.v1+json");
 
-        assertThat(send("GET", "/simple/json/", "Accept", PIP).body()).isEqualTo(expand(page.replace("LINK", "SECOND")));
+        assertThat(send("GET", "/simple/json/", "Accept", PIP).body())
+                .isEqualTo(expand(page.replace("LINK", "SECOND")));
     }
 
     @Test
     void rewritesCompressedNpmMetadataAlsoDuringAnOutage() throws Exception {
-        String page = "{\"versions\":{\"1.0\":{\"scripts\":{\"tarball\":\"x\"},\"dist\":{\"tarball\":\"LINK/f.tgz\"}}}}";
+        String page =
+                "{\"versions\":{\"1.0\":{\"scripts\":{\"tarball\":\"x\"},\"dist\":{\"tarball\":\"LINK/f.tgz\"}}}}";
         origin.answer("/repo/@a/b", exchange -> {
             exchange.getResponseHeaders().set("Content-Type", NPM);
             exchange.getResponseHeaders().set("Content-Encoding", "gzip");
@@ -68,7 +74,9 @@ class PackageIndexTest extends HttpMirrorFixture {
         });
         String expected = expand(page.replace("LINK", "MIRROR"));
 
-        assertThat(send("GET", "/@a%2fb", "Accept", NPM, "Accept-Encoding", "gzip").body()).isEqualTo(expected);
+        assertThat(send("GET", "/@a%2fb", "Accept", NPM, "Accept-Encoding", "gzip")
+                        .body())
+                .isEqualTo(expected);
         fail("/@a/b", 503);
         assertThat(send("GET", "/@a%2fb", "Accept", NPM).body()).isEqualTo(expected);
     }
@@ -79,9 +87,22 @@ class PackageIndexTest extends HttpMirrorFixture {
         HttpResponse<String> file = send("GET", "/tagged");
         assertThat(file.body()).isEqualTo("<a href=f>");
 
-        HttpResponse<String> index = send("GET", "/tagged", "Accept", PIP, "If-None-Match", file.headers().firstValue("ETag").orElseThrow());
+        HttpResponse<String> index = send(
+                "GET",
+                "/tagged",
+                "Accept",
+                PIP,
+                "If-None-Match",
+                file.headers().firstValue("ETag").orElseThrow());
         assertThat(index.statusCode()).isEqualTo(200);
-        assertThat(send("GET", "/tagged", "Accept", PIP, "If-None-Match", index.headers().firstValue("ETag").orElseThrow()).statusCode())
+        assertThat(send(
+                                "GET",
+                                "/tagged",
+                                "Accept",
+                                PIP,
+                                "If-None-Match",
+                                index.headers().firstValue("ETag").orElseThrow())
+                        .statusCode())
                 .isEqualTo(304);
     }
 

@@ -59,15 +59,18 @@ class PackageManagersTest {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
-        builder.environment().putAll(Map.of(
-                "HOME", home.toString(),
-                "http_proxy", files.uri("").toString(),
-                "PIP_CONFIG_FILE", "/dev/null",
-                "npm_config_globalconfig", home.resolve("none").toString(),
-                "npm_config_update_notifier", "false"));
+        builder.environment()
+                .putAll(Map.of(
+                        "HOME", home.toString(),
+                        "http_proxy", files.uri("").toString(),
+                        "PIP_CONFIG_FILE", "/dev/null",
+                        "npm_config_globalconfig", home.resolve("none").toString(),
+                        "npm_config_update_notifier", "false"));
         Process process = builder.start();
         try {
-            assertThat(process.waitFor(2, TimeUnit.MINUTES)).as(Files.readString(log)).isTrue();
+            assertThat(process.waitFor(2, TimeUnit.MINUTES))
+                    .as(Files.readString(log))
+                    .isTrue();
             assertThat(process.exitValue()).as(Files.readString(log)).isZero();
             return home;
         } finally {
@@ -99,10 +102,15 @@ class PackageManagersTest {
         String file = "/" + name + "-1.0-py3-none-any.whl";
         String path = "/repo/simple/" + name + "/";
         files.file(file, wheel, TAG);
-        page(path, "application/vnd.pypi.simple.v1+" + name, name.equals("html")
-                ? "<!DOCTYPE html><a href='%s#sha256=%s'>wheel</a>".formatted(files.uri(file), Sha256.of(wheel).substring(Sha256.PREFIX.length()))
-                : "{\"files\":[{\"url\":\"%s\",\"hashes\":{}}]}".formatted(files.uri(file)));
-        String install = "python3 -m pip install --disable-pip-version-check --target site " + name + "; cmp site/payload ../payload";
+        page(
+                path,
+                "application/vnd.pypi.simple.v1+" + name,
+                name.equals("html")
+                        ? "<!DOCTYPE html><a href='%s#sha256=%s'>wheel</a>"
+                                .formatted(files.uri(file), Sha256.of(wheel).substring(Sha256.PREFIX.length()))
+                        : "{\"files\":[{\"url\":\"%s\",\"hashes\":{}}]}".formatted(files.uri(file)));
+        String install = "python3 -m pip install --disable-pip-version-check --target site " + name
+                + "; cmp site/payload ../payload";
 
         run(nodes.setup(0, "pip") + install);
         run(nodes.setup(1, "pip") + install);
@@ -145,7 +153,8 @@ class PackageManagersTest {
     @Test
     void aptDownloadsOneCopyDespiteAProxyAndKeepsItsOtherSources() throws Exception {
         byte[] payload = Files.readAllBytes(root.resolve("payload"));
-        index.file("/repo/demo.deb", payload, TAG).file("/repo-security/stable/Packages", bytes("Package: other\n"), TAG);
+        index.file("/repo/demo.deb", payload, TAG)
+                .file("/repo-security/stable/Packages", bytes("Package: other\n"), TAG);
         page("/repo/stable/Packages", "text/plain", """
                 Package: demo
                 Version: 1
@@ -153,7 +162,8 @@ class PackageManagersTest {
                 Filename: demo.deb
                 Size: %d
                 SHA256: %s
-                """.formatted(payload.length, Sha256.of(payload).substring(Sha256.PREFIX.length())));
+                """.formatted(
+                        payload.length, Sha256.of(payload).substring(Sha256.PREFIX.length())));
         List<String> sources = List.of(
                 "echo \"deb [trusted=yes] $repo stable/\" >> etc/apt/sources.list\n",
                 "printf 'Types: deb\\nURIs: %s/\\nSuites: stable/\\nTrusted: yes\\n' $repo > etc/apt/sources.list.d/a.sources\n");

@@ -1,34 +1,34 @@
 package dev.banyan.server.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Files;
-import java.util.List;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Tag;
-import dev.banyan.overlay.digest.Sha256;
-import java.io.IOException;
-import dev.banyan.overlay.node.config.NodeConfig;
-import java.util.Collections;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.Optional;
-import org.junit.jupiter.api.AfterEach;
-import java.util.Objects;
-import dev.banyan.overlay.FreePorts;
-import dev.banyan.server.daemon.ServerSettings;
-import dev.banyan.overlay.OverlaySettings;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.AfterAll;
-import dev.banyan.server.daemon.StandaloneNode;
-import java.nio.charset.StandardCharsets;
 import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpExchange;
+import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.daemon.ServerSettings;
+import dev.banyan.server.daemon.StandaloneNode;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -53,9 +53,12 @@ class RegistryAccessTest {
         registry = new WebServer().file("/token", "{\"token\":\"guest\"}".getBytes(StandardCharsets.UTF_8), "\"1\"");
         registry.answer("/v2/", exchange -> refuse(exchange, ""));
         port = FreePorts.next();
-        OverlaySettings config = NodeConfig.load(Files.writeString(directory.resolve("a.conf"), """
+        OverlaySettings config = NodeConfig.load(
+                Files.writeString(directory.resolve("a.conf"), """
                 banyan { name = a, light = on, state-directory = "%s", mirror.ports { "%d" = "r.test=%s" } }
-                """.formatted(directory.resolve("a"), port, registry.uri("/v2/hub"))), List.of());
+                """.formatted(
+                                directory.resolve("a"), port, registry.uri("/v2/hub"))),
+                List.of());
         settings = ServerSettings.from(config).mirror();
         node = StandaloneNode.start(config);
     }
@@ -72,7 +75,8 @@ class RegistryAccessTest {
     }
 
     private static void refuse(HttpExchange exchange, String scope) throws IOException {
-        exchange.getResponseHeaders().set("WWW-Authenticate", "Bearer realm=\"" + registry.uri("/token") + "\"" + scope);
+        exchange.getResponseHeaders()
+                .set("WWW-Authenticate", "Bearer realm=\"" + registry.uri("/token") + "\"" + scope);
         exchange.sendResponseHeaders(outage > 0 ? outage : 401, -1);
     }
 
@@ -83,8 +87,11 @@ class RegistryAccessTest {
     /** HEAD is open to everybody. */
     private static String store(String path, String content, String... readers) {
         registry.answer("/v2/hub/" + path, exchange -> {
-            String login = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Authorization"), NOBODY);
-            if (outage == 0 && (List.of(readers).contains(login) || exchange.getRequestMethod().equals("HEAD"))) {
+            String login =
+                    Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Authorization"), NOBODY);
+            if (outage == 0
+                    && (List.of(readers).contains(login)
+                            || exchange.getRequestMethod().equals("HEAD"))) {
                 exchange.getResponseHeaders().set("Content-Type", "application/vnd.oci.image.manifest.v1+json");
                 exchange.getResponseHeaders().set(Relay.DIGEST, digest(content));
                 registry.send(exchange, content.getBytes(StandardCharsets.UTF_8), "\"1\"");
@@ -106,7 +113,10 @@ class RegistryAccessTest {
 
     private static HttpResponse<String> get(String path, String login) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v2/" + path));
-        return CLIENT.sendAsync((login.isEmpty() ? request : request.header("Authorization", login)).build(), HttpResponse.BodyHandlers.ofString()).join();
+        return CLIENT.sendAsync(
+                        (login.isEmpty() ? request : request.header("Authorization", login)).build(),
+                        HttpResponse.BodyHandlers.ofString())
+                .join();
     }
 
     private static List<Integer> pull(List<String> image, String login) {
@@ -135,7 +145,9 @@ class RegistryAccessTest {
         outage = 503;
         assertThat(pull(image, NOBODY)).containsOnly(503);
         assertThat(pull(image, OWNER)).containsOnly(503);
-        assertThat(pull(lure, NOBODY)).as("a public manifest that names a private layer").containsOnly(503);
+        assertThat(pull(lure, NOBODY))
+                .as("a public manifest that names a private layer")
+                .containsOnly(503);
     }
 
     @ParameterizedTest
@@ -175,7 +187,11 @@ class RegistryAccessTest {
         String tag = image("scoped", "1", "scoped", OWNER).get(0);
         assertThat(get(tag, GUEST).headers().firstValue("WWW-Authenticate").orElseThrow())
                 .endsWith("scope=\"repository:hub/scoped:pull\",error=\"insufficient_scope\"");
-        assertThat(get(tag + "?ns=r.test", GUEST).headers().firstValue("WWW-Authenticate").orElseThrow()).doesNotContain("error");
+        assertThat(get(tag + "?ns=r.test", GUEST)
+                        .headers()
+                        .firstValue("WWW-Authenticate")
+                        .orElseThrow())
+                .doesNotContain("error");
     }
 
     @Test
@@ -183,10 +199,23 @@ class RegistryAccessTest {
     void skopeoPullsFromAProjectWithTheRegistrysScope() throws Exception {
         image("project", "1", "project", "Bearer scoped");
         registry.answer("/token", exchange -> {
-            boolean isScoped = String.valueOf(exchange.getRequestURI().getQuery()).contains("repository:hub/project:pull");
-            registry.send(exchange, "{\"token\":\"%s\"}".formatted(isScoped ? "scoped" : "guest").getBytes(StandardCharsets.UTF_8), "\"1\"");
+            boolean isScoped =
+                    String.valueOf(exchange.getRequestURI().getQuery()).contains("repository:hub/project:pull");
+            registry.send(
+                    exchange,
+                    "{\"token\":\"%s\"}"
+                            .formatted(isScoped ? "scoped" : "guest")
+                            .getBytes(StandardCharsets.UTF_8),
+                    "\"1\"");
         });
-        Process skopeo = new ProcessBuilder("skopeo", "--command-timeout=60s", "inspect", "--raw", "--no-creds", "--tls-verify=false", "docker://127.0.0.1:" + port + "/project:1")
+        Process skopeo = new ProcessBuilder(
+                        "skopeo",
+                        "--command-timeout=60s",
+                        "inspect",
+                        "--raw",
+                        "--no-creds",
+                        "--tls-verify=false",
+                        "docker://127.0.0.1:" + port + "/project:1")
                 .redirectErrorStream(true)
                 .start();
         assertThat(skopeo.getInputStream().readAllBytes()).asString().contains(digest("project"));

@@ -131,7 +131,9 @@ final class ApacheTransport implements HttpTransport {
     private static PoolingHttpClientConnectionManager pool(OriginTrust trust, Supplier<Socket> sockets) {
         // The JDK's own check of host names rejects those with an underscore.
         TlsSocketStrategy tls = (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
-                        trust.context(CURRENT.get().url), HostnameVerificationPolicy.CLIENT, new DefaultHostnameVerifier())
+                        trust.context(CURRENT.get().url),
+                        HostnameVerificationPolicy.CLIENT,
+                        new DefaultHostnameVerifier())
                 .upgrade(socket, host, port, attachment, context);
         PoolingHttpClientConnectionManager pool = new PoolingHttpClientConnectionManager(
                 new DefaultHttpClientConnectionOperator(

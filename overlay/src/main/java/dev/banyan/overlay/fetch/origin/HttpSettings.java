@@ -42,7 +42,9 @@ public record HttpSettings(
                 ProxyRules.parse(proxy);
             } catch (IllegalArgumentException e) {
                 throw section.bad(
-                        "proxy", "must be a proxy such as \"http://proxy:3128\" or \"socks5://proxy:1080\", or \"none\"; " + e.getMessage());
+                        "proxy",
+                        "must be a proxy such as \"http://proxy:3128\" or \"socks5://proxy:1080\", or \"none\"; "
+                                + e.getMessage());
             }
         }
         return new HttpSettings(

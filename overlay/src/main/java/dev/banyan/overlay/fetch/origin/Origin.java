@@ -70,7 +70,8 @@ public final class Origin implements AutoCloseable {
     /** As the other. {@code logins} gives {@code user:password} for a host without other credentials, also after a redirect. */
     public static Origin of(OriginSettings settings, Function<String, Optional<String>> logins) {
         HttpSettings http = settings.http();
-        return new Origin(new ApacheTransport(http, settings.tls()), new Routes(Routes.Resolver.SYSTEM, http), http, logins);
+        return new Origin(
+                new ApacheTransport(http, settings.tls()), new Routes(Routes.Resolver.SYSTEM, http), http, logins);
     }
 
     /**

@@ -14,7 +14,8 @@ import java.util.Optional;
  * @param segment the part that is downloaded and cached on its own; empty for the whole content
  * @param target the server that offered it, if the request was redirected
  */
-public record OriginContent(OriginRequest request, Representation representation, Optional<Segment> segment, Optional<Target> target) {
+public record OriginContent(
+        OriginRequest request, Representation representation, Optional<Segment> segment, Optional<Target> target) {
     /** The result of {@link #bytes} if the origin does not state the length. */
     public static final long UNKNOWN = -1;
 

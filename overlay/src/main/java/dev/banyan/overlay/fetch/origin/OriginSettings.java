@@ -16,7 +16,12 @@ import java.util.Optional;
  * @param tls the CAs and client certificates of single servers
  */
 public record OriginSettings(
-        Optional<Path> directory, long bytesMax, int segmentBytes, Duration reuseAuthorization, HttpSettings http, TlsFiles.Source tls) {
+        Optional<Path> directory,
+        long bytesMax,
+        int segmentBytes,
+        Duration reuseAuthorization,
+        HttpSettings http,
+        TlsFiles.Source tls) {
     private static final String KEPT_IN_STATE = "content";
 
     /**
@@ -37,7 +42,12 @@ public record OriginSettings(
     /** Returns these settings with further certificates of single servers. */
     public OriginSettings withTls(TlsFiles.Source more) {
         return new OriginSettings(
-                directory, bytesMax, segmentBytes, reuseAuthorization, http, server -> tls.of(server).and(more.of(server)));
+                directory,
+                bytesMax,
+                segmentBytes,
+                reuseAuthorization,
+                http,
+                server -> tls.of(server).and(more.of(server)));
     }
 
     /** Reads only the cache directory. */

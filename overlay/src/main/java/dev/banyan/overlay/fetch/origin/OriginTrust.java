@@ -1,10 +1,7 @@
 package dev.banyan.overlay.fetch.origin;
 
-import javax.net.ssl.SSLSession;
-import java.util.LinkedHashMap;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.security.PemFile;
-import java.util.Map;
 import java.io.ByteArrayInputStream;
 import java.io.File;
 import java.io.IOException;
@@ -17,8 +14,10 @@ import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,6 +25,7 @@ import java.util.stream.Stream;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
@@ -88,7 +88,8 @@ final class OriginTrust {
      */
     static void markIfAuthenticated(@Nullable SSLSession session, Map<String, List<String>> headers) {
         if (session != null && session.getLocalCertificates() != null) {
-            boolean hasStrongTag = headers.getOrDefault("ETag", List.of()).stream().anyMatch(tag -> tag.startsWith("\""));
+            boolean hasStrongTag =
+                    headers.getOrDefault("ETag", List.of()).stream().anyMatch(tag -> tag.startsWith("\""));
             headers.computeIfAbsent("Cache-Control", name -> new ArrayList<>())
                     .addAll(List.of(hasStrongTag ? "no-cache" : "private", TlsFiles.AUTHENTICATED));
         }
@@ -127,7 +128,8 @@ final class OriginTrust {
                 store.setCertificateEntry("ca-" + store.size(), certificate);
             }
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(own.clients().isEmpty() ? keyManagers() : keyManagers(server, own), trustManagers(store), null);
+            context.init(
+                    own.clients().isEmpty() ? keyManagers() : keyManagers(server, own), trustManagers(store), null);
             return context;
         } catch (GeneralSecurityException | IOException e) {
             throw new OriginException(OriginException.Kind.PERMANENT, "cannot set up TLS for origins: " + e, e);

@@ -50,7 +50,8 @@ final class SocksSocket extends Socket {
     public void connect(SocketAddress endpoint, int timeoutMillis) throws IOException {
         int readTimeoutMillis = getSoTimeout();
         try {
-            super.connect(new InetSocketAddress(((InetSocketAddress) endpoint).getAddress(), proxy.port()), timeoutMillis);
+            super.connect(
+                    new InetSocketAddress(((InetSocketAddress) endpoint).getAddress(), proxy.port()), timeoutMillis);
             setSoTimeout(timeoutMillis);
             DataInputStream in = new DataInputStream(getInputStream());
             authenticate(in);
@@ -59,20 +60,27 @@ final class SocksSocket extends Socket {
         } catch (OriginException | SocketTimeoutException e) {
             throw e;
         } catch (IOException e) {
-            throw failure(Kind.UNREACHABLE, "failed: " + Objects.requireNonNullElse(e.getMessage(), "it closed the connection"));
+            throw failure(
+                    Kind.UNREACHABLE,
+                    "failed: " + Objects.requireNonNullElse(e.getMessage(), "it closed the connection"));
         }
         setSoTimeout(readTimeoutMillis);
     }
 
     private void authenticate(DataInputStream in) throws IOException {
         Optional<String> login = proxy.credentials();
-        getOutputStream().write(login.isPresent() ? new byte[] {VERSION, 2, ANONYMOUS, PASSWORD} : new byte[] {VERSION, 1, ANONYMOUS});
+        getOutputStream()
+                .write(
+                        login.isPresent()
+                                ? new byte[] {VERSION, 2, ANONYMOUS, PASSWORD}
+                                : new byte[] {VERSION, 1, ANONYMOUS});
         if (in.readUnsignedByte() != VERSION) {
             throw failure(Kind.PERMANENT, "does not support SOCKS5; check banyan.origin.proxy or https_proxy");
         }
         int method = in.readUnsignedByte();
         if (method != ANONYMOUS && !(method == PASSWORD && login.isPresent() && logIn(in, login.get()))) {
-            throw failure(Kind.PERMANENT, "denied access; check the user and password in banyan.origin.proxy or https_proxy");
+            throw failure(
+                    Kind.PERMANENT, "denied access; check the user and password in banyan.origin.proxy or https_proxy");
         }
     }
 
@@ -91,7 +99,8 @@ final class SocksSocket extends Socket {
         ByteArrayOutputStream message = new ByteArrayOutputStream();
         message.writeBytes(new byte[] {VERSION, CONNECT, 0});
         if (target.hasLiteralHost()) {
-            byte[] address = Routes.Resolver.SYSTEM.addresses(target.bareHost()).get(0).getAddress();
+            byte[] address =
+                    Routes.Resolver.SYSTEM.addresses(target.bareHost()).get(0).getAddress();
             message.write(address.length == IPV4_BYTES ? IPV4 : IPV6);
             message.writeBytes(address);
         } else {
@@ -106,7 +115,9 @@ final class SocksSocket extends Socket {
         in.skipNBytes(1);
         int reply = in.readUnsignedByte();
         if (reply == NOT_ALLOWED) {
-            throw failure(Kind.PERMANENT, "forbids the connection; check its rules, or add the host to banyan.origin.no-proxy");
+            throw failure(
+                    Kind.PERMANENT,
+                    "forbids the connection; check its rules, or add the host to banyan.origin.no-proxy");
         }
         if (reply != 0) {
             throw failure(Kind.UNREACHABLE, "cannot reach the host (reply " + reply + ")");
@@ -131,6 +142,7 @@ final class SocksSocket extends Socket {
     }
 
     private OriginException failure(Kind kind, String problem) {
-        return new OriginException(kind, target + " cannot be downloaded: the SOCKS proxy " + proxy.authority() + " " + problem);
+        return new OriginException(
+                kind, target + " cannot be downloaded: the SOCKS proxy " + proxy.authority() + " " + problem);
     }
 }

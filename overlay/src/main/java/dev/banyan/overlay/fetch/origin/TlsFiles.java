@@ -1,12 +1,12 @@
 package dev.banyan.overlay.fetch.origin;
 
-import java.util.Optional;
-import java.util.stream.Stream;
-import java.util.List;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.nio.file.Files;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The certificates that apply to one server only.
@@ -67,8 +67,12 @@ public record TlsFiles(List<Path> authorities, List<ClientCertificate> clients) 
     /** Returns the files of both. */
     public TlsFiles and(TlsFiles other) {
         return new TlsFiles(
-                Stream.concat(authorities.stream(), other.authorities.stream()).distinct().toList(),
-                Stream.concat(clients.stream(), other.clients.stream()).distinct().toList());
+                Stream.concat(authorities.stream(), other.authorities.stream())
+                        .distinct()
+                        .toList(),
+                Stream.concat(clients.stream(), other.clients.stream())
+                        .distinct()
+                        .toList());
     }
 
     /** Returns all certificate and key files. */

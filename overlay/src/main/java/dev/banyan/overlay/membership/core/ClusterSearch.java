@@ -269,7 +269,8 @@ final class ClusterSearch {
     private List<String> silentSeeds() {
         boolean outvoted = 2 * obstacles.size() > Math.min(asked.size(), LOOKED_AT_ONCE) + 1;
         return asked.stream()
-                .limit(Math.min(CHECKED_MAX, Math.max(LOOKED_AT_ONCE, places.seeds().size())))
+                .limit(Math.min(
+                        CHECKED_MAX, Math.max(LOOKED_AT_ONCE, places.seeds().size())))
                 .filter(place -> !idle.contains(place) && !unfit.containsKey(place))
                 .filter(place -> outvoted || !obstacles.containsKey(place))
                 .toList();

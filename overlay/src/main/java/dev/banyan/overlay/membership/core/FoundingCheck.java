@@ -1,12 +1,13 @@
 package dev.banyan.overlay.membership.core;
 
-import java.util.TreeSet;
-import java.time.Duration;
-import org.jspecify.annotations.Nullable;
 import dev.banyan.tree.protocol.Effects;
+import java.time.Duration;
 import java.util.List;
-import java.util.TreeMap;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Keeps a starting node from founding a cluster while a silent seed may be in one.
  *

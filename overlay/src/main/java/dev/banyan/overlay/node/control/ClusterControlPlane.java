@@ -343,8 +343,12 @@ final class ClusterControlPlane implements ControlPlane {
                 }
             });
             watch.deliverTo(current.spawn(
-                    Membership.create(
-                            new Membership.Wiring(core, Objects.requireNonNull(coreNodes), this::order, clock, tls.map(own -> own::distrust))),
+                    Membership.create(new Membership.Wiring(
+                            core,
+                            Objects.requireNonNull(coreNodes),
+                            this::order,
+                            clock,
+                            tls.map(own -> own::distrust))),
                     Membership.ACTOR_NAME));
         }
 

@@ -145,7 +145,8 @@ public final class SeedCore {
                         named(nowNanos, group, search, response.members());
                     }));
         } else if (message instanceof SeedMessage.RetryLater response) {
-            watch.seedOf(response.sequence()).ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), true));
+            watch.seedOf(response.sequence())
+                    .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), true));
             searches.values()
                     .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
                         boolean busy = response.reason().isEmpty();

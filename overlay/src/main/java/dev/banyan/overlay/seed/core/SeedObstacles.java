@@ -1,11 +1,11 @@
 package dev.banyan.overlay.seed.core;
 
-import java.util.TreeSet;
-import java.util.Set;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 

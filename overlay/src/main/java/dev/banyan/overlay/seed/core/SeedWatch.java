@@ -1,10 +1,11 @@
 package dev.banyan.overlay.seed.core;
 
-import java.util.Map;
 import dev.banyan.tree.protocol.TreeProtocol;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
 /** Schedules the checks by which an edge node that is in no group knows whether a seed would admit it. */
 final class SeedWatch {
     /** Most nodes join a group within this time, and never send a check. */

@@ -411,10 +411,14 @@ class OriginTest {
         int port = server.uri("").getPort();
         try (SocksProxy proxy = new SocksProxy(port, "me:p@s:/s");
                 Origin client = through("socks5h://me:p@s:/s@" + proxy.authority())) {
-            OriginContent found = client.check(Origin.request(URI.create("http://" + host + ":" + port + "/file"), PLAIN)).content();
+            OriginContent found = client.check(
+                            Origin.request(URI.create("http://" + host + ":" + port + "/file"), PLAIN))
+                    .content();
 
             assertThat(client.open(found, 0)).hasBinaryContent(CONTENT);
-            assertThat(proxy.hosts).containsOnly(host).hasSizeLessThan(server.requests().size());
+            assertThat(proxy.hosts)
+                    .containsOnly(host)
+                    .hasSizeLessThan(server.requests().size());
         }
     }
 

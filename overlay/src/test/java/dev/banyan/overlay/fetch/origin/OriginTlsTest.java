@@ -1,18 +1,15 @@
 package dev.banyan.overlay.fetch.origin;
 
-import java.util.Optional;
-import dev.banyan.tree.config.Section;
-import com.typesafe.config.ConfigFactory;
-import com.typesafe.config.Config;
-import com.sun.net.httpserver.HttpsParameters;
-import javax.net.ssl.SSLParameters;
-import javax.net.ssl.TrustManager;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.FetchOptions;
+import dev.banyan.tree.config.Section;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import java.net.InetAddress;
@@ -23,7 +20,10 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -125,7 +125,12 @@ class OriginTlsTest {
 
     @Test
     void theCertificatesOfOneServerApplyToNoOtherAndCountAsCredentials() throws Exception {
-        X509Bundle own = new CertificateBuilder().ecp256().subject("CN=own").addSanIpAddress("127.0.0.1").addSanDnsName("localhost").buildIssuedBy(authority);
+        X509Bundle own = new CertificateBuilder()
+                .ecp256()
+                .subject("CN=own")
+                .addSanIpAddress("127.0.0.1")
+                .addSanDnsName("localhost")
+                .buildIssuedBy(authority);
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(own.toKeyManagerFactory().getKeyManagers(), new TrustManager[] {authority.toTrustManager()}, null);
         HttpsServer mutual = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -153,11 +158,15 @@ class OriginTlsTest {
                 .withFallback(ConfigFactory.defaultReference());
         try (Origin origin = Origin.of(OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()))) {
             for (String session : List.of("new", "resumed")) {
-                try (OriginAnswer answer = origin.ask(Origin.requireUri("https://127.0.0.1:" + port), FetchOptions.defaults(), "GET")) {
-                    assertThat(answer.headers("Cache-Control")).as(session).containsExactly("private", TlsFiles.AUTHENTICATED);
+                try (OriginAnswer answer =
+                        origin.ask(Origin.requireUri("https://127.0.0.1:" + port), FetchOptions.defaults(), "GET")) {
+                    assertThat(answer.headers("Cache-Control"))
+                            .as(session)
+                            .containsExactly("private", TlsFiles.AUTHENTICATED);
                 }
             }
-            assertThatThrownBy(() -> origin.ask(Origin.requireUri("https://localhost:" + port), FetchOptions.defaults(), "GET"))
+            assertThatThrownBy(() ->
+                            origin.ask(Origin.requireUri("https://localhost:" + port), FetchOptions.defaults(), "GET"))
                     .hasMessageContaining("is not trusted");
         } finally {
             mutual.stop(0);

@@ -45,7 +45,10 @@ final class SocksProxy implements AutoCloseable {
                 out.write(new byte[] {1, (byte) (login.equals(field(in) + ":" + field(in)) ? 0 : 1)});
             }
             in.skipNBytes(3);
-            hosts.add(in.read() == 3 ? field(in) : InetAddress.getByAddress(in.readNBytes(4)).getHostAddress());
+            hosts.add(
+                    in.read() == 3
+                            ? field(in)
+                            : InetAddress.getByAddress(in.readNBytes(4)).getHostAddress());
             out.write(new byte[] {5, (byte) (in.readUnsignedShort() == port ? 0 : 2), 0, 1, 0, 0, 0, 0, 0, 0});
             try (Socket server = new Socket(InetAddress.getLoopbackAddress(), port)) {
                 unused = threads.submit(() -> server.getInputStream().transferTo(out));

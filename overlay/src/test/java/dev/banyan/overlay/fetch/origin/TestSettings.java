@@ -23,6 +23,9 @@ public final class TestSettings {
     static Origin origin(String section, Map<String, String> environment, Routes.Resolver resolver) {
         HttpSettings settings = http(section, environment);
         return new Origin(
-                new ApacheTransport(settings, server -> TlsFiles.NONE), new Routes(resolver, settings), settings, host -> Optional.empty());
+                new ApacheTransport(settings, server -> TlsFiles.NONE),
+                new Routes(resolver, settings),
+                settings,
+                host -> Optional.empty());
     }
 }

@@ -1,7 +1,5 @@
 package dev.banyan.overlay.membership.core;
 
-import java.util.Optional;
-import java.util.function.IntFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.protocol.NodeId;
@@ -11,10 +9,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -166,7 +166,9 @@ class MembershipCoreTest {
                 MembershipEffect effect = effects.remove();
                 if (effect instanceof MembershipEffect.CheckPorts check) {
                     dialled.addAll(check.addresses());
-                    check.addresses().forEach(at -> effects.addAll(core.portChecked(now, at, open.test(at) ? PortState.OPEN : PortState.CLOSED)));
+                    check.addresses()
+                            .forEach(at -> effects.addAll(
+                                    core.portChecked(now, at, open.test(at) ? PortState.OPEN : PortState.CLOSED)));
                 } else if (effect instanceof MembershipEffect.Probe probe) {
                     probed.addAll(probe.addresses());
                     probe.addresses().stream().filter(open).forEach(at -> core.met(now, at, new ClusterSize(0, at)));
@@ -351,7 +353,8 @@ class MembershipCoreTest {
 
     @Test
     void aListenerThatNeverRespondsDelaysAColdStartForALimitedTime() {
-        assertThat(foundsAfter(starting("a:1", THREE), second -> PortState.OPEN)).isEqualTo(3 + 150 + 3);
+        assertThat(foundsAfter(starting("a:1", THREE), second -> PortState.OPEN))
+                .isEqualTo(3 + 150 + 3);
     }
 
     @Test

@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.server.admin.json.Health;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segment;
 import static org.apache.pekko.http.javadsl.server.PathMatchers.segments;
 
@@ -13,6 +12,7 @@ import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
 import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
+import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;

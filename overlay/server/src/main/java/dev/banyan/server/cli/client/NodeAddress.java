@@ -1,10 +1,10 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.server.service.ServiceUnit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.service.ServiceUnit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -122,6 +122,8 @@ public record NodeAddress(Path config, String hostAndPort, Path tokenFile) {
     }
 
     private static String howToStart(Path config) {
-        return ServiceUnit.of(config).isPresent() ? "start it with 'systemctl start banyan'; 'journalctl -u banyan' shows why it has stopped" : "start it with 'banyan node --config " + config + "'";
+        return ServiceUnit.of(config).isPresent()
+                ? "start it with 'systemctl start banyan'; 'journalctl -u banyan' shows why it has stopped"
+                : "start it with 'banyan node --config " + config + "'";
     }
 }

@@ -1,13 +1,13 @@
 package dev.banyan.server.cli.download;
 
-import java.util.List;
-import java.util.ArrayList;
 import dev.banyan.overlay.FetchOptions;
-import java.util.Optional;
-import java.util.Locale;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.text.Normalizer;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A validated list of downloads, one for each {@link ListLine}. It keeps the text and parses an entry on request, because parsed entries take
@@ -103,7 +103,9 @@ final class DownloadList {
         nested.stream().mapToObj(this::get).forEach(entry -> {
             int file = names.ancestorOf(key(entry));
             if (file != NameIndex.NONE) {
-                throw invalid(entry.line(), "its directory is the output file of line " + get(file).line());
+                throw invalid(
+                        entry.line(),
+                        "its directory is the output file of line " + get(file).line());
             }
         });
     }
@@ -111,7 +113,11 @@ final class DownloadList {
     private Entry entry(Span span) {
         try {
             ListLine line = ListLine.parse(text.substring(span.start(), span.end()), writesFiles);
-            return new Entry(span.line(), line.url(), line.digest().map(options::withDigest).orElse(options), line.name());
+            return new Entry(
+                    span.line(),
+                    line.url(),
+                    line.digest().map(options::withDigest).orElse(options),
+                    line.name());
         } catch (IllegalArgumentException e) {
             throw invalid(span.line(), String.valueOf(e.getMessage()));
         }
@@ -140,7 +146,8 @@ final class DownloadList {
 
     /** Applies only with headers. Any header may be a credential, whatever its name. */
     private void requireSameServer(Entry first, Entry entry) {
-        if (!options.headers().isEmpty() && !entry.url().server().equals(first.url().server())) {
+        if (!options.headers().isEmpty()
+                && !entry.url().server().equals(first.url().server())) {
             throw invalid(
                     entry.line(),
                     "the server differs from that of line " + first.line()

@@ -1,11 +1,12 @@
 package dev.banyan.server.cli.download;
 
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.Locale;
-import java.util.List;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /** Recognizes the digests in a line of a download list. Each is either returned as {@code sha256:HEX} or rejected. */
 final class ListDigests {
     private static final String LABEL = "(?:sha-?\\d{0,3}(?:[-_/]\\d{3})?|md\\d|blake\\w{1,6}|b[23]|crc\\w{0,6}|adler32"
@@ -20,8 +21,8 @@ final class ListDigests {
     private static final Pattern SHA256 = Pattern.compile("(?i)(?:checksum=)?sha-?256[:=]\\h?(\\p{XDigit}{64})");
     private static final Pattern IN_FRAGMENT = Pattern.compile("(?i)\\b(?:" + LABEL + "[:=]|" + ANY + ")");
     private static final Pattern IN_COMMENT = Pattern.compile("(?is)#(?:\\h*+|\\H.*\\b)" + LABELLED);
-    private static final Pattern IN_NAME =
-            Pattern.compile("(?i)sha256:|\\h" + LABEL + "[:=]\\H|[\\h,;|#@:][-(\\[\"']{0,2}" + ANY + "|\\h\\w++=" + BARE);
+    private static final Pattern IN_NAME = Pattern.compile(
+            "(?i)sha256:|\\h" + LABEL + "[:=]\\H|[\\h,;|#@:][-(\\[\"']{0,2}" + ANY + "|\\h\\w++=" + BARE);
 
     /** A further column of a table. A list of hexadecimal identifiers is part of the URL. */
     private static final Pattern APPENDED =

@@ -1,13 +1,14 @@
 package dev.banyan.server.cli.download;
 
-import java.util.Optional;
-import java.util.regex.Pattern;
-import java.util.Objects;
-import java.util.Set;
-import dev.banyan.server.cli.transfer.FileNames;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.cli.transfer.FileNames;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * A line of a download list: {@code URL [sha256:HEX] [out=NAME] [# comment]}. A line that can be read in two ways is rejected.
  *
@@ -66,7 +67,9 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         }
         return new ListLine(
                 url,
-                digests.isEmpty() ? ListDigests.ofComment(fields.comment()) : Optional.of(digests.iterator().next()),
+                digests.isEmpty()
+                        ? ListDigests.ofComment(fields.comment())
+                        : Optional.of(digests.iterator().next()),
                 writesFile ? name(url, fields) : "");
     }
 
@@ -122,9 +125,10 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
             }
         }
         if (!isRelativePath(name)) {
-            throw new IllegalArgumentException(given
-                    ? "out=NAME must be a relative path inside the output directory, separated by '/'"
-                    : "the URL does not end with a file name; add out=NAME");
+            throw new IllegalArgumentException(
+                    given
+                            ? "out=NAME must be a relative path inside the output directory, separated by '/'"
+                            : "the URL does not end with a file name; add out=NAME");
         }
         return name;
     }
@@ -143,6 +147,7 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         return comment.length() > 1
                 && !isMargin(comment.charAt(1))
                 && !EXTENSION.matcher(name).find()
-                && (Character.isDigit(comment.charAt(1)) || EXTENSION.matcher(comment).find());
+                && (Character.isDigit(comment.charAt(1))
+                        || EXTENSION.matcher(comment).find());
     }
 }

@@ -1,7 +1,5 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.server.mirror.ContainerdSetup;
-import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
@@ -9,15 +7,13 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.ClientSetup;
+import dev.banyan.server.mirror.ContainerdSetup;
 import dev.banyan.server.mirror.MirrorSettings;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.download;
 
 import java.util.Arrays;
 import java.util.function.IntFunction;
+
 /** Finds the entries of a list by name. It stores only hashes, because the names of a long list do not fit into a small heap. */
 final class NameIndex {
     static final int NONE = -1;

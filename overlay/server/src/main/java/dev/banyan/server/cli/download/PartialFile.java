@@ -59,9 +59,11 @@ final class PartialFile {
             // A concurrent command has taken it.
             return Optional.empty();
         }
-        try (FileChannel file = FileChannel.open(temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+        try (FileChannel file = FileChannel.open(
+                temporary, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
             long contentBytes = Math.max(0, file.size() - trailerStart.length() - VERSION_CHARS);
-            String trailer = new String(Channels.newInputStream(file.position(contentBytes)).readAllBytes(), StandardCharsets.US_ASCII);
+            String trailer = new String(
+                    Channels.newInputStream(file.position(contentBytes)).readAllBytes(), StandardCharsets.US_ASCII);
             boolean isUsable = contentBytes > 0 && trailer.startsWith(trailerStart);
             file.truncate(isUsable ? contentBytes : 0);
             return isUsable ? Optional.of(trailer.substring(trailerStart.length())) : Optional.empty();

@@ -125,7 +125,7 @@ public final class CommandHelp {
 
     public List<CommandHelp> subcommands() {
         return spec.subcommands().values().stream()
-.filter(command -> !command.getCommandSpec().usageMessage().hidden())
+                .filter(command -> !command.getCommandSpec().usageMessage().hidden())
                 .map(command -> new CommandHelp(command.getCommandSpec()))
                 .toList();
     }

@@ -1,20 +1,20 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.issuer.IssuerBackup;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.regex.Pattern;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
-import java.nio.file.Files;
-import dev.banyan.overlay.security.SecretFiles;
-import java.nio.file.Path;
-import java.io.IOException;
-import dev.banyan.overlay.durable.AtomicFile;
-import java.util.regex.Pattern;
-import java.nio.file.LinkOption;
-import dev.banyan.server.issuer.IssuerBackup;
-import java.nio.file.FileSystemException;
-import picocli.CommandLine.Command;
 
 /** {@code banyan ca backup}: saves the issuer to one file. */
 @Command(
@@ -57,7 +57,8 @@ public final class BackupCommand implements Runnable {
             if (console.outFailed()) {
                 throw new IOException("cannot write to stdout");
             }
-        } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+        } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
+                && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " is not a regular file; name one, or '-' for stdout");
         } else {
             AtomicFile.at(file).withPermissions("rw-------").write(text);
@@ -66,6 +67,8 @@ public final class BackupCommand implements Runnable {
     }
 
     static String describe(IOException e) {
-        return e instanceof FileSystemException failure && failure.getReason() == null ? failure.getFile() + ": " + SecretFiles.reason(e) : String.valueOf(e.getMessage());
+        return e instanceof FileSystemException failure && failure.getReason() == null
+                ? failure.getFile() + ": " + SecretFiles.reason(e)
+                : String.valueOf(e.getMessage());
     }
 }

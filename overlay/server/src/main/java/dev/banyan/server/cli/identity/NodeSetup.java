@@ -1,7 +1,5 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.server.service.ServiceFiles;
-import dev.banyan.server.service.ServiceUnit;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
@@ -24,6 +22,8 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.issuer.IssuerDirectory;
+import dev.banyan.server.service.ServiceFiles;
+import dev.banyan.server.service.ServiceUnit;
 import dev.banyan.tree.config.Section;
 import java.io.Closeable;
 import java.io.File;
@@ -288,7 +288,8 @@ final class NodeSetup {
         }
         lines.addAll(addressLines(link, isEdge, address.detected()));
         // Several nodes on one machine have their own directories or loopback addresses, and cannot share the port.
-        boolean isOnlyNode = options.directory == null && (options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*"));
+        boolean isOnlyNode = options.directory == null
+                && (options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*"));
         if (isOnlyNode && link.port() + PORT_DISTANCE <= PORT_MAX && existing.getInt("admin.port") == 0) {
             lines.add("admin.port = " + (link.port() + PORT_DISTANCE));
         }
@@ -360,9 +361,9 @@ final class NodeSetup {
         SecretFiles.refuseForeignLinks(file);
         Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
         if (isNew) {
- ServiceFiles.share(file, "rw-r--r--");
-}
-AtomicFile.at(file).syncName();
+            ServiceFiles.share(file, "rw-r--r--");
+        }
+        AtomicFile.at(file).syncName();
     }
 
     /** Whether the file already has all these values. */
@@ -399,7 +400,9 @@ AtomicFile.at(file).syncName();
     /** Prints how to start the node of a configuration file. */
     static void printStart(Console console, Path file) {
         console.print("start the node with:");
-        console.print(ServiceUnit.of(file).isPresent() ? "  systemctl enable banyan && systemctl restart banyan"
+        console.print(
+                ServiceUnit.of(file).isPresent()
+                        ? "  systemctl enable banyan && systemctl restart banyan"
                         : "  " + command() + " node --config " + ShellWord.of(file));
     }
 

@@ -1,26 +1,26 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.server.cli.CommandFailedException;
-import java.util.List;
-import dev.banyan.server.issuer.IssuerDirectory;
-import dev.banyan.server.cli.options.NodeOptions;
-import dev.banyan.server.cli.Console;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Option;
-import java.nio.file.Files;
 import dev.banyan.overlay.security.SecretFiles;
-import java.nio.file.Path;
-import java.io.IOException;
-import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Stdin;
-import java.util.ArrayList;
-import java.time.Instant;
-import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.issuer.IssuerBackup;
+import dev.banyan.server.issuer.IssuerDirectory;
+import dev.banyan.server.issuer.TokenEntry;
+import java.io.IOException;
 import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 
 /** {@code banyan ca restore}: makes this machine the issuer of a backup. */
 @Command(
@@ -36,7 +36,9 @@ public final class RestoreCommand implements Runnable {
     @Parameters(paramLabel = "FILE", description = "The output of 'banyan ca backup', or '-' for stdin.")
     private Path file = Path.of("");
 
-    @Option(names = "--without-tokens", description = "Omit the join tokens, which may have been deleted or used up since the backup.")
+    @Option(
+            names = "--without-tokens",
+            description = "Omit the join tokens, which may have been deleted or used up since the backup.")
     private boolean withoutTokens;
 
     @Mixin
@@ -69,7 +71,8 @@ public final class RestoreCommand implements Runnable {
         try (InputStream in = isStdin ? new Stdin(System.in) : Files.newInputStream(file)) {
             return IssuerBackup.read(in);
         } catch (IOException e) {
-            throw new CommandFailedException("cannot restore from " + (isStdin ? "stdin" : file) + ": " + SecretFiles.reason(e), e);
+            throw new CommandFailedException(
+                    "cannot restore from " + (isStdin ? "stdin" : file) + ": " + SecretFiles.reason(e), e);
         }
     }
 
@@ -81,7 +84,9 @@ public final class RestoreCommand implements Runnable {
             }
         }
         if (!valid.isEmpty()) {
-            console.error("warning: these tokens are valid, even if they were deleted or used up after the backup: " + Format.names(valid) + "; check 'banyan token list" + node.typed() + "' before you start the node");
+            console.error("warning: these tokens are valid, even if they were deleted or used up after the backup: "
+                    + Format.names(valid) + "; check 'banyan token list" + node.typed()
+                    + "' before you start the node");
         }
     }
 }

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.inspect;
 
-import dev.banyan.server.doctor.ServiceCheck;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.status.NodeStatus;
@@ -14,6 +13,7 @@ import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.doctor.Doctor;
 import dev.banyan.server.doctor.Finding;
+import dev.banyan.server.doctor.ServiceCheck;
 import dev.banyan.server.doctor.SiteCheck;
 import java.util.List;
 import java.util.Optional;
@@ -97,7 +97,11 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
         }
         return new Report(
                 running.isPresent(),
-                Stream.of(ServiceCheck.examine(node.file(), settings), Doctor.examine(settings, running), SiteCheck.examine(members)).flatMap(List::stream)
+                Stream.of(
+                                ServiceCheck.examine(node.file(), settings),
+                                Doctor.examine(settings, running),
+                                SiteCheck.examine(members))
+                        .flatMap(List::stream)
                         .toList());
     }
 

@@ -1,26 +1,26 @@
 package dev.banyan.server.cli.kubernetes;
 
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.nio.file.Files;
-import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.overlay.security.PemFile;
-import dev.banyan.server.cli.ExitCode;
-import java.util.Map;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.security.PemFile;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.ExitCode;
+import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.Proxy;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.X509Certificate;
+import java.util.Map;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Calls the API server from inside a pod, as the pod's service account. Not thread-safe. */
 final class ApiServerClient implements KubernetesApi {
@@ -36,9 +36,12 @@ final class ApiServerClient implements KubernetesApi {
     ApiServerClient(Map<String, String> environment, Path credentials) {
         String host = environment.get("KUBERNETES_SERVICE_HOST");
         if (host == null) {
-            throw new CommandFailedException("KUBERNETES_SERVICE_HOST is not set; only the pods of the Helm chart run this command", ExitCode.USAGE);
+            throw new CommandFailedException(
+                    "KUBERNETES_SERVICE_HOST is not set; only the pods of the Helm chart run this command",
+                    ExitCode.USAGE);
         }
-        this.server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
+        this.server = "https://" + (host.contains(":") ? "[" + host + "]" : host) + ":"
+                + environment.getOrDefault("KUBERNETES_SERVICE_PORT", "443");
         this.credentials = credentials;
     }
 
@@ -54,7 +57,8 @@ final class ApiServerClient implements KubernetesApi {
 
     private ObjectNode request(String method, String path, @Nullable ObjectNode body) throws IOException {
         try {
-            HttpsURLConnection connection = (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
+            HttpsURLConnection connection =
+                    (HttpsURLConnection) URI.create(server + path).toURL().openConnection(Proxy.NO_PROXY);
             connection.setSSLSocketFactory(sockets());
             connection.setConnectTimeout(TIMEOUT_MILLIS);
             connection.setReadTimeout(TIMEOUT_MILLIS);
@@ -62,7 +66,9 @@ final class ApiServerClient implements KubernetesApi {
             connection.setRequestMethod(method);
             connection.setRequestProperty("Accept", "application/json");
             // The kubelet replaces the token before it expires.
-            connection.setRequestProperty("Authorization", "Bearer " + Files.readString(credentials.resolve("token")).strip());
+            connection.setRequestProperty(
+                    "Authorization",
+                    "Bearer " + Files.readString(credentials.resolve("token")).strip());
             if (body != null) {
                 connection.setDoOutput(true);
                 connection.setRequestProperty("Content-Type", "application/json");
@@ -78,8 +84,10 @@ final class ApiServerClient implements KubernetesApi {
                 return JSON.readValue(in.readNBytes(RESPONSE_BYTES_MAX), ObjectNode.class);
             }
         } catch (IOException | GeneralSecurityException e) {
-            throw new IOException(method + " " + server + path + " failed: " + e.getMessage()
-                    + "; check that the chart's objects exist, and that network policies let this pod reach the API server", e);
+            throw new IOException(
+                    method + " " + server + path + " failed: " + e.getMessage()
+                            + "; check that the chart's objects exist, and that network policies let this pod reach the API server",
+                    e);
         }
     }
 

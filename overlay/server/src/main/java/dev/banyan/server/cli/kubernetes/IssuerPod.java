@@ -1,20 +1,20 @@
 package dev.banyan.server.cli.kubernetes;
 
-import dev.banyan.overlay.node.control.StateDirectory;
-import dev.banyan.overlay.security.Certificates;
-import dev.banyan.server.cli.identity.InitCommand;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.overlay.security.Certificates;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ConsoleFactory;
+import dev.banyan.server.cli.identity.InitCommand;
+import dev.banyan.server.issuer.IssuerDirectory;
+import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.time.Instant;
-import dev.banyan.server.issuer.IssuerDirectory;
-import dev.banyan.server.cli.Console;
-import dev.banyan.overlay.enrol.JoinToken;
-import dev.banyan.tree.config.Section;
-import dev.banyan.overlay.OverlayException;
-import dev.banyan.server.issuer.TokenEntry;
-import dev.banyan.server.cli.ConsoleFactory;
-import dev.banyan.overlay.node.config.NodeSettings;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine;
@@ -37,8 +37,11 @@ final class IssuerPod {
     Optional<String> prepare() throws IOException {
         if (!pod.identity().exists()) {
             // A new CA would replace the cluster without any error.
-            if (pod.awaitsRestore() || pod.hasOperatorToken() || secret(pod.core()).ca().isPresent()) {
-                return Optional.of("the issuer's volume is empty; restore it with 'kubectl -n " + pod.namespace() + " exec -i " + pod.name()
+            if (pod.awaitsRestore()
+                    || pod.hasOperatorToken()
+                    || secret(pod.core()).ca().isPresent()) {
+                return Optional.of("the issuer's volume is empty; restore it with 'kubectl -n " + pod.namespace()
+                        + " exec -i " + pod.name()
                         + " -c prepare -- banyan ca restore - <BACKUP'. To start a new cluster instead, uninstall the chart, delete any token"
                         + " Secrets of your own, and install it without core.awaitRestore");
             }
@@ -58,7 +61,11 @@ final class IssuerPod {
     private void initialise() {
         // The command's advice is for a host, not for a pod.
         CommandLine init = new CommandLine(InitCommand.class, new ConsoleFactory(Console.silent()));
-        init.parseArgs("--directory=" + pod.state().getParent(), "--cluster=" + pod.cluster(), "--name=" + pod.name(), "--address=" + address());
+        init.parseArgs(
+                "--directory=" + pod.state().getParent(),
+                "--cluster=" + pod.cluster(),
+                "--name=" + pod.name(),
+                "--address=" + address());
         init.<InitCommand>getCommand().run();
         console.print("created the cluster " + pod.cluster());
     }
@@ -69,12 +76,20 @@ final class IssuerPod {
         String id = JoinToken.idOf(workload.secret());
         Optional<JoinToken> token = secret.token();
         // An installation with the manual Secrets of an earlier chart gets no token that its operator does not know of.
-        if (workload.hasOperatorToken() || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
+        if (workload.hasOperatorToken()
+                || (pod.hasOperatorToken() && !pod.core().hasOperatorToken() && token.isEmpty())) {
             issuer.deleteToken(id);
             token = Optional.empty();
-        } else if (token.isEmpty() || !issuer.hasToken(token.get()) || !token.get().issuer().addresses().contains(address())) {
-            TokenEntry.Terms terms = new TokenEntry.Terms(0, isCore, isCore ? List.of(workload.name() + "-*") : List.of(), true,
-                    NodeSettings.of(NodeConfig.load(pod.config(), List.of()).config()).deployers());
+        } else if (token.isEmpty()
+                || !issuer.hasToken(token.get())
+                || !token.get().issuer().addresses().contains(address())) {
+            TokenEntry.Terms terms = new TokenEntry.Terms(
+                    0,
+                    isCore,
+                    isCore ? List.of(workload.name() + "-*") : List.of(),
+                    true,
+                    NodeSettings.of(NodeConfig.load(pod.config(), List.of()).config())
+                            .deployers());
             token = Optional.of(issuer.replaceToken(id, terms, List.of(address()), Instant.now()));
             console.print("created " + token.get() + " for the Secret " + workload.secret());
         }

@@ -1,12 +1,12 @@
 package dev.banyan.server.cli.kubernetes;
 
-import java.util.Base64;
-import java.io.IOException;
-import dev.banyan.server.cli.CommandFailedException;
-import java.nio.charset.StandardCharsets;
-import dev.banyan.overlay.enrol.JoinToken;
-import java.util.Optional;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.server.cli.CommandFailedException;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.Optional;
 
 /**
  * A Secret that the chart creates empty, and in which the issuer's pod publishes a join token. Blocking.
@@ -42,7 +42,8 @@ record JoinSecret(String path, ObjectNode object) {
     /** Replaces the content, unless it is the same. */
     void publish(KubernetesApi api, String ca, Optional<JoinToken> token) throws IOException {
         ObjectNode changed = object.deepCopy();
-        ObjectNode data = changed.putObject("data").put("format", encode(FORMAT)).put("ca", encode(ca));
+        ObjectNode data =
+                changed.putObject("data").put("format", encode(FORMAT)).put("ca", encode(ca));
         token.ifPresent(present -> data.put("token", encode(present.text())));
         if (!changed.equals(object)) {
             api.replace(path, changed);

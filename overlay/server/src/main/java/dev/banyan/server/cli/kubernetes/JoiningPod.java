@@ -1,18 +1,18 @@
 package dev.banyan.server.cli.kubernetes;
 
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.security.Certificates;
-import java.io.IOException;
+import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.Console;
-import dev.banyan.overlay.enrol.JoinToken;
-import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.server.cli.identity.IdentityReset;
-import dev.banyan.overlay.security.PemFile;
-import java.util.Optional;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
+import java.util.Optional;
 
 /** Obtains the join token for a pod other than the issuer's, and discards the identity of a deleted cluster. Blocking. */
 final class JoiningPod {
@@ -42,19 +42,24 @@ final class JoiningPod {
         if (secret.ca().isEmpty()) {
             // An upgrade restarts the issuer last, so a member must not wait for an issuer that is running already.
             if (!hasJoined || !isIssuerRunning()) {
-                return Optional.of("waiting for the pod " + pod.issuer() + " to write the Secret " + name + "; if that pod is ready, restart it");
+                return Optional.of("waiting for the pod " + pod.issuer() + " to write the Secret " + name
+                        + "; if that pod is ready, restart it");
             }
             secret = JoinSecret.read(api, pod.namespace(), name);
         }
         Optional<JoinToken> token = secret.token();
         if (token.isEmpty()) {
-            return hasJoined ? Optional.empty() : Optional.of("waiting for your token Secret, because this installation does not create tokens; see the value tokenSecret");
+            return hasJoined
+                    ? Optional.empty()
+                    : Optional.of(
+                            "waiting for your token Secret, because this installation does not create tokens; see the value tokenSecret");
         }
         if (hasJoined && isForeign(token.get(), secret.ca())) {
             new IdentityReset(pod.config()).run(Console.silent());
             console.print("deleted the identity of another cluster in " + pod.state() + "; the node joins again");
         }
-        SecretFiles.write(SecretFiles.Content.secret(pod.output().resolve(TOKEN), token.get().text()));
+        SecretFiles.write(SecretFiles.Content.secret(
+                pod.output().resolve(TOKEN), token.get().text()));
         return Optional.empty();
     }
 
@@ -62,13 +67,18 @@ final class JoiningPod {
     private boolean isForeign(JoinToken token, Optional<String> ca) throws IOException {
         IdentityDirectory identity = pod.identity();
         return ca.isPresent()
-                && identity.issuer().filter(known -> !known.keyId().equals(token.issuer().keyId())).isPresent()
+                && identity.issuer()
+                        .filter(known -> !known.keyId().equals(token.issuer().keyId()))
+                        .isPresent()
                 && PemFile.readCertificates(identity.files().trusted()).stream()
-                        .noneMatch(trusted -> Certificates.keyId(trusted.getPublicKey()).equals(ca.get()));
+                        .noneMatch(trusted ->
+                                Certificates.keyId(trusted.getPublicKey()).equals(ca.get()));
     }
 
     private boolean isIssuerRunning() throws IOException {
-        return pod.identity().issuer().stream().flatMap(known -> known.addresses().stream()).anyMatch(JoiningPod::acceptsConnections);
+        return pod.identity().issuer().stream()
+                .flatMap(known -> known.addresses().stream())
+                .anyMatch(JoiningPod::acceptsConnections);
     }
 
     private static boolean acceptsConnections(String address) {

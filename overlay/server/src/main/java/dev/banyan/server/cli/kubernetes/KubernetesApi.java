@@ -1,7 +1,7 @@
 package dev.banyan.server.cli.kubernetes;
 
-import java.io.IOException;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
 
 /** Reads and replaces Kubernetes objects by their API paths. Blocking. */
 interface KubernetesApi {

@@ -1,10 +1,11 @@
 package dev.banyan.server.cli.kubernetes;
 
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.tree.config.Section;
-import dev.banyan.overlay.node.config.NodeConfig;
-import java.nio.file.Path;
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.tree.config.Section;
+import java.nio.file.Path;
+
 /**
  * The chart's settings for one pod.
  *
@@ -16,8 +17,20 @@ import com.typesafe.config.ConfigFactory;
  * @param output the directory that the init container shares with the node
  * @param awaitsRestore whether the issuer must not create a CA
  */
-record Pod(Path config, Path state, String name, boolean isCore, String cluster, String namespace, String machine, String siteLabel,
-        Workload core, Workload edge, Path operatorToken, Path output, boolean awaitsRestore) {
+record Pod(
+        Path config,
+        Path state,
+        String name,
+        boolean isCore,
+        String cluster,
+        String namespace,
+        String machine,
+        String siteLabel,
+        Workload core,
+        Workload edge,
+        Path operatorToken,
+        Path output,
+        boolean awaitsRestore) {
     /**
      * The StatefulSet or the DaemonSet.
      *
@@ -37,10 +50,20 @@ record Pod(Path config, Path state, String name, boolean isCore, String cluster,
     static Pod read(Path config, Path chart) {
         Section banyan = Section.at(NodeConfig.raw(config), "banyan");
         Section pod = Section.at(ConfigFactory.parseFile(chart.toFile()).resolve(), "");
-        return new Pod(config, Path.of(banyan.text("state-directory")), banyan.text("name"), banyan.text("role").equals("core"),
-                pod.text("cluster"), pod.text("namespace"), pod.text("machine"), pod.optionalText("site-label"),
-                Workload.from(pod.section("core")), Workload.from(pod.section("edge")),
-                Path.of(pod.text("operator-token")), Path.of(pod.text("output")), pod.flag("await-restore"));
+        return new Pod(
+                config,
+                Path.of(banyan.text("state-directory")),
+                banyan.text("name"),
+                banyan.text("role").equals("core"),
+                pod.text("cluster"),
+                pod.text("namespace"),
+                pod.text("machine"),
+                pod.optionalText("site-label"),
+                Workload.from(pod.section("core")),
+                Workload.from(pod.section("edge")),
+                Path.of(pod.text("operator-token")),
+                Path.of(pod.text("output")),
+                pod.flag("await-restore"));
     }
 
     String issuer() {

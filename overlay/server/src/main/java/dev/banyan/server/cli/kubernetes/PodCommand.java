@@ -1,19 +1,19 @@
 package dev.banyan.server.cli.kubernetes;
 
-import java.time.Duration;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.concurrent.TimeUnit;
-import picocli.CommandLine.Parameters;
-import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.server.cli.Console;
-import java.nio.file.Files;
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.text.Format;
-import java.util.Optional;
 import com.typesafe.config.ConfigUtil;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.text.Format;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Parameters;
 
 /** {@code banyan node pod}: the steps of the Helm chart that need the Kubernetes API. Hidden, because only the chart of the same version calls it. */
 @Command(name = "pod", hidden = true, description = "Run a step of the Helm chart.")
@@ -56,11 +56,18 @@ public final class PodCommand {
 
     /** Makes one attempt to write {@code pod.conf}, which the node's configuration includes. Returns what to wait for. */
     static Optional<String> prepare(Pod pod, KubernetesApi api, Console console) throws IOException {
-        Optional<String> pending = pod.isIssuer() ? new IssuerPod(pod, api, console).prepare() : new JoiningPod(pod, api, console).prepare();
+        Optional<String> pending = pod.isIssuer()
+                ? new IssuerPod(pod, api, console).prepare()
+                : new JoiningPod(pod, api, console).prepare();
         if (pending.isEmpty()) {
             Path token = pod.output().resolve(JoiningPod.TOKEN);
-            String settings = "banyan.join.token-file = " + ConfigUtil.quoteString((pod.hasOperatorToken() || Files.notExists(token) ? pod.operatorToken() : token).toString()) + "\n"
-                    + site(pod, api, console).map(site -> "banyan.labels.site = " + ConfigUtil.quoteString(site) + "\n").orElse("");
+            String settings = "banyan.join.token-file = "
+                    + ConfigUtil.quoteString(
+                            (pod.hasOperatorToken() || Files.notExists(token) ? pod.operatorToken() : token).toString())
+                    + "\n"
+                    + site(pod, api, console)
+                            .map(site -> "banyan.labels.site = " + ConfigUtil.quoteString(site) + "\n")
+                            .orElse("");
             SecretFiles.write(SecretFiles.Content.open(pod.output().resolve("pod.conf"), settings));
         }
         return pending;
@@ -70,24 +77,34 @@ public final class PodCommand {
         if (pod.siteLabel().isEmpty()) {
             return Optional.empty();
         }
-        String site = api.get("/api/v1/nodes/" + pod.machine()).at("/metadata/labels").path(pod.siteLabel()).asText();
-        console.print(pod.machine() + (site.isEmpty() ? " has no label " + pod.siteLabel() : " is in the site " + site));
+        String site = api.get("/api/v1/nodes/" + pod.machine())
+                .at("/metadata/labels")
+                .path(pod.siteLabel())
+                .asText();
+        console.print(
+                pod.machine() + (site.isEmpty() ? " has no label " + pod.siteLabel() : " is in the site " + site));
         return site.isEmpty() ? Optional.empty() : Optional.of(site);
     }
 
     @Command(name = "await-cleanup", hidden = true, description = "Wait until the pods of a DaemonSet are ready.")
-    void awaitCleanup(@Parameters(paramLabel = "NAMESPACE") String namespace, @Parameters(paramLabel = "NAME") String name) throws InterruptedException {
+    void awaitCleanup(
+            @Parameters(paramLabel = "NAMESPACE") String namespace, @Parameters(paramLabel = "NAME") String name)
+            throws InterruptedException {
         KubernetesApi api = new ApiServerClient(System.getenv(), CREDENTIALS);
         String path = "/apis/apps/v1/namespaces/" + namespace + "/daemonsets/" + name;
-        repeat(() -> unready(api.get(path).path("status")), CLEANUP_MAX).ifPresent(reason -> console.error("warning: gave up " + reason));
+        repeat(() -> unready(api.get(path).path("status")), CLEANUP_MAX)
+                .ifPresent(reason -> console.error("warning: gave up " + reason));
     }
 
     private static Optional<String> unready(JsonNode status) {
         if (!status.has("observedGeneration")) {
             return Optional.of("waiting for the DaemonSet controller");
         }
-        int missing = status.path("desiredNumberScheduled").asInt() - status.path("numberReady").asInt();
-        return missing > 0 ? Optional.of("waiting for " + Format.count(missing, "machine", "machines")) : Optional.empty();
+        int missing = status.path("desiredNumberScheduled").asInt()
+                - status.path("numberReady").asInt();
+        return missing > 0
+                ? Optional.of("waiting for " + Format.count(missing, "machine", "machines"))
+                : Optional.empty();
     }
 
     /** Returns what the step still waits for after the time limit. */
@@ -114,7 +131,8 @@ public final class PodCommand {
                 console.print(pending.get());
                 logged = pending;
             }
-            TimeUnit.NANOSECONDS.sleep(Math.max(POLL_MIN.toNanos(), Math.min(POLL_MAX.toNanos(), waited / POLL_DIVISOR)));
+            TimeUnit.NANOSECONDS.sleep(
+                    Math.max(POLL_MIN.toNanos(), Math.min(POLL_MAX.toNanos(), waited / POLL_DIVISOR)));
         }
     }
 }

@@ -1,7 +1,5 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.server.cli.identity.RestoreCommand;
-import dev.banyan.server.cli.identity.BackupCommand;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.security.SecuritySettings;
@@ -10,7 +8,9 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.identity.AdoptCommand;
+import dev.banyan.server.cli.identity.BackupCommand;
 import dev.banyan.server.cli.identity.EndorseCommand;
+import dev.banyan.server.cli.identity.RestoreCommand;
 import dev.banyan.server.cli.text.ShellWord;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,7 +1,5 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.server.service.Systemd;
-import dev.banyan.server.cli.kubernetes.PodCommand;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
@@ -17,9 +15,11 @@ import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.Signals;
 import dev.banyan.server.cli.identity.IdentityReset;
 import dev.banyan.server.cli.identity.JoinCommand;
+import dev.banyan.server.cli.kubernetes.PodCommand;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.RoleConverter;
 import dev.banyan.server.daemon.NodeProcess;
+import dev.banyan.server.service.Systemd;
 import dev.banyan.tree.config.UnavailableSettingException;
 import java.nio.file.Files;
 import java.nio.file.Path;

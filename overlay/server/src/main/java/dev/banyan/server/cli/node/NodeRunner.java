@@ -1,10 +1,10 @@
 package dev.banyan.server.cli.node;
 
-import java.util.Optional;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.server.daemon.NodeProcess;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 

@@ -1,15 +1,15 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.server.service.ServiceFiles;
-import dev.banyan.tree.config.Section;
-import java.util.Optional;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.NodeProcess;
 import dev.banyan.server.daemon.ServerSettings;
 import dev.banyan.server.daemon.StandaloneNode;
+import dev.banyan.server.service.ServiceFiles;
+import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 

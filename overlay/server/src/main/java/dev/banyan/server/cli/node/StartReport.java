@@ -1,22 +1,23 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.tree.config.Durations;
-import java.nio.file.Path;
-import dev.banyan.server.cli.ExitCode;
-import java.util.List;
-import java.util.Optional;
-import java.util.Map;
-import java.nio.file.Files;
-import java.util.concurrent.CompletableFuture;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.server.cli.Waiting;
-import org.slf4j.Logger;
-import java.time.Duration;
-import java.util.function.Consumer;
 import dev.banyan.server.cli.DurationConverter;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Waiting;
+import dev.banyan.tree.config.Durations;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.TypeConversionException;
+
 /**
  * Tells systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
@@ -60,7 +61,9 @@ final class StartReport {
                 systemd.accept(List.of(READY, status(node.summary())));
                 return;
             }
-            if (!isLate && timeout.isPresent() && Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout.get()) >= 0) {
+            if (!isLate
+                    && timeout.isPresent()
+                    && Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout.get()) >= 0) {
                 String cause = "the node is not ready after " + Durations.text(timeout.get()) + ": " + obstacle.get();
                 if (!hasFailedBefore) {
                     throw failure(cause);
@@ -86,7 +89,10 @@ final class StartReport {
             return Optional.empty();
         }
         if (!environment.containsKey("RUNTIME_DIRECTORY")) {
-            throw new CommandFailedException(TIMEOUT_VARIABLE + " needs RuntimeDirectory=banyan and RuntimeDirectoryPreserve=restart in the unit", ExitCode.USAGE);
+            throw new CommandFailedException(
+                    TIMEOUT_VARIABLE
+                            + " needs RuntimeDirectory=banyan and RuntimeDirectoryPreserve=restart in the unit",
+                    ExitCode.USAGE);
         }
         try {
             return Optional.of(new DurationConverter().convert(text));
@@ -102,7 +108,8 @@ final class StartReport {
     private CommandFailedException failure(String cause) {
         try {
             Files.createFile(marker());
-            return new CommandFailedException(cause + "; it keeps trying after its automatic restart; run 'banyan doctor'");
+            return new CommandFailedException(
+                    cause + "; it keeps trying after its automatic restart; run 'banyan doctor'");
         } catch (IOException e) {
             return new CommandFailedException(cause + "; also, " + marker() + " cannot be created", e);
         }
@@ -110,6 +117,7 @@ final class StartReport {
 
     /** The text may come from a peer, and a second line would be another assignment. */
     private static String status(String text) {
-        return "STATUS=" + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replaceAll("\\p{Cc}+", " ");
+        return "STATUS="
+                + text.substring(0, Math.min(text.length(), STATUS_CHARS_MAX)).replaceAll("\\p{Cc}+", " ");
     }
 }

@@ -14,7 +14,9 @@ final class HookText {
             case "RUNNING" -> "running";
             case "WORKED" -> "succeeded";
             default ->
-                hook.exitCode() == null ? output : "exit code " + hook.exitCode() + (output.isEmpty() ? "" : ": " + output);
+                hook.exitCode() == null
+                        ? output
+                        : "exit code " + hook.exitCode() + (output.isEmpty() ? "" : ": " + output);
         };
     }
 }

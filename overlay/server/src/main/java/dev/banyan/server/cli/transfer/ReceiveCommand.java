@@ -1,7 +1,5 @@
 package dev.banyan.server.cli.transfer;
 
-import dev.banyan.server.service.ServiceFiles;
-import dev.banyan.tree.config.Section;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
@@ -14,6 +12,8 @@ import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.LeaveOnSignal;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.Signals;
+import dev.banyan.server.service.ServiceFiles;
+import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

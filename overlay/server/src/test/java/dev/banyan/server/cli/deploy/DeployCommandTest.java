@@ -86,7 +86,8 @@ class DeployCommandTest {
                 "2",
                 "--json");
 
-        bad.fails("failed on web-1: the hook failed with exit code 3: starting | no such table; rolled back to version");
+        bad.fails(
+                "failed on web-1: the hook failed with exit code 3: starting | no such table; rolled back to version");
         assertThat(DeployCluster.json(bad).at("/counts/CURRENT").asInt()).isEqualTo(4);
         assertRunning("shop", "1");
         assertThat(cluster.hookRuns("web-1", "shop")).containsExactly("1", "2", "1");

@@ -74,9 +74,17 @@ class LargeGetTest {
 
     private int get(String path, String token, String... options) {
         List<String> all = new ArrayList<>(List.of(options));
-        all.addAll(List.of(server.uri(path).toString(), "-o", file().toString(), "-H", "Token: " + token, "--node", config.toString()));
+        all.addAll(List.of(
+                server.uri(path).toString(),
+                "-o",
+                file().toString(),
+                "-H",
+                "Token: " + token,
+                "--node",
+                config.toString()));
         return console.run(
-                new GetCommand(console.console(), OutputStream.nullOutputStream(), Map.of("HOME", directory.toString())),
+                new GetCommand(
+                        console.console(), OutputStream.nullOutputStream(), Map.of("HOME", directory.toString())),
                 all.toArray(String[]::new));
     }
 
@@ -84,7 +92,9 @@ class LargeGetTest {
     private void interrupt(String path, String... options) {
         AtomicBoolean revoked = new AtomicBoolean();
         server.answer(path, exchange -> {
-            String range = exchange.getRequestHeaders().getOrDefault("Range", List.of("bytes=0-")).get(0);
+            String range = exchange.getRequestHeaders()
+                    .getOrDefault("Range", List.of("bytes=0-"))
+                    .get(0);
             long offset = Long.parseLong(range.replaceAll("bytes=|-.*", ""));
             if (offset >= 8 * SEGMENT) {
                 revoked.set(true);
@@ -151,16 +161,25 @@ class LargeGetTest {
                 WebServer.await(new CountDownLatch(1));
             }
         });
-        TransferClient transfers = CommandLine.populateCommand(new NodeOptions(), "--node", config.toString()).client().transfers();
-        CompletableFuture<Integer> exit = CompletableFuture.supplyAsync(() -> get("/unsized", "new"), task -> new Thread(task).start());
+        TransferClient transfers = CommandLine.populateCommand(new NodeOptions(), "--node", config.toString())
+                .client()
+                .transfers();
+        CompletableFuture<Integer> exit =
+                CompletableFuture.supplyAsync(() -> get("/unsized", "new"), task -> new Thread(task).start());
         TransferReport listed = await().atMost(SOON)
-                .until(() -> transfers.list().stream().filter(report -> report.verifiedBytes() == 1000).findAny(), Optional::isPresent)
+                .until(
+                        () -> transfers.list().stream()
+                                .filter(report -> report.verifiedBytes() == 1000)
+                                .findAny(),
+                        Optional::isPresent)
                 .orElseThrow();
 
         transfers.cancel(listed.id());
 
         assertThat(exit).succeedsWithin(SOON).isEqualTo(ExitCode.FAILED);
         assertThat(console.err()).contains("cancelled by an operator").doesNotContain("directly");
-        await().atMost(SOON).until(() -> transfers.list().stream().noneMatch(report -> report.id().equals(listed.id())));
+        await().atMost(SOON)
+                .until(() -> transfers.list().stream()
+                        .noneMatch(report -> report.id().equals(listed.id())));
     }
 }

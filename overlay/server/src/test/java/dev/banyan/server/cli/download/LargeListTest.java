@@ -1,18 +1,20 @@
 package dev.banyan.server.cli.download;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.BeforeEach;
+
+import dev.banyan.server.cli.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
-import dev.banyan.server.cli.ExitCode;
-import java.time.Duration;
 import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
 /** Validates a list at both limits with the memory of a 512 MiB container. Only its last line is invalid, so nothing is downloaded. */
 class LargeListTest {
     @TempDir
@@ -46,9 +48,17 @@ class LargeListTest {
         Path output = directory.resolve("output");
         Process get = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-XX:MaxRAM=512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                        "-cp", System.getProperty("java.class.path"),
-                        "dev.banyan.server.Main", "get", "-i", list.toString(), "--node", directory + "/a.conf")
+                        "-XX:MaxRAM=512m",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-cp",
+                        System.getProperty("java.class.path"),
+                        "dev.banyan.server.Main",
+                        "get",
+                        "-i",
+                        list.toString(),
+                        "--node",
+                        directory + "/a.conf")
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
                 .start();

@@ -14,7 +14,8 @@ import org.junit.jupiter.api.io.TempDir;
 class PartialFileTest {
     private static final String URL = "http://host/model";
     private static final String VERSION = "ab".repeat(32);
-    private static final String FORMAT_1 = "begin\nbanyan partial 1 94f57f110c85465914c7047ddda7c4fe49b738c2fd4f46b3e8cbaf4695f63f59 " + VERSION;
+    private static final String FORMAT_1 =
+            "begin\nbanyan partial 1 94f57f110c85465914c7047ddda7c4fe49b738c2fd4f46b3e8cbaf4695f63f59 " + VERSION;
 
     @TempDir
     Path directory;

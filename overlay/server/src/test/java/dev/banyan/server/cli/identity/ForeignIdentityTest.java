@@ -1,21 +1,21 @@
 package dev.banyan.server.cli.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.banyan.overlay.node.OverlayNode;
-import java.util.List;
-import dev.banyan.overlay.enrol.Enrolment;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.Map;
-import dev.banyan.overlay.enrol.JoinToken;
-import org.junit.jupiter.api.Tag;
-import java.util.Optional;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import dev.banyan.overlay.Patience;
 import static org.awaitility.Awaitility.await;
 
 import com.typesafe.config.Config;
+import dev.banyan.overlay.Patience;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.node.OverlayNode;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that have kept the identity of a cluster that was deleted and set up again. */
 @Tag("long")
@@ -33,9 +33,12 @@ class ForeignIdentityTest {
             former.stop("issuer");
 
             Config edge = former.settings("edge").config();
-            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, ownToken))).isEmpty();
-            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, "damaged"))).isEmpty();
-            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, current.token())).orElseThrow())
+            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, ownToken)))
+                    .isEmpty();
+            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, "damaged")))
+                    .isEmpty();
+            assertThat(Enrolment.foreignToken(edge, Map.of(JoinToken.VARIABLE, current.token()))
+                            .orElseThrow())
                     .contains("another issuer", former.identity("edge").path().toString(), "banyan node reset")
                     .doesNotContain("banyan1.");
 

@@ -1,21 +1,22 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.node.OverlayNode;
-import org.junit.jupiter.api.Tag;
-import static org.awaitility.Awaitility.await;
-import java.io.InputStream;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.BeforeEach;
-import java.nio.file.Files;
-import dev.banyan.server.issuer.IssuerDirectory;
-import java.util.List;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Path;
-import java.io.IOException;
+import static org.awaitility.Awaitility.await;
+
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.server.issuer.IssuerDirectory;
 import dev.banyan.server.issuer.TokenEntry;
-import org.junit.jupiter.api.Test;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class IssuerBackupTest {
     @TempDir
@@ -34,7 +35,15 @@ class IssuerBackupTest {
     }
 
     private void init(String directory) {
-        TokenCluster.run("init", "--name", "issuer", "--address", "127.0.0.1", "--directory", cluster.directory(directory).toString()).succeeds();
+        TokenCluster.run(
+                        "init",
+                        "--name",
+                        "issuer",
+                        "--address",
+                        "127.0.0.1",
+                        "--directory",
+                        cluster.directory(directory).toString())
+                .succeeds();
     }
 
     private Path state(String name) {
@@ -56,7 +65,8 @@ class IssuerBackupTest {
         List<TokenEntry> tokens = IssuerDirectory.in(state("issuer")).tokens();
         RecursiveDelete.delete(cluster.directory("issuer"));
 
-        assertThat(restore("issuer").succeeds().err()).contains("these tokens are valid", tokens.get(0).id());
+        assertThat(restore("issuer").succeeds().err())
+                .contains("these tokens are valid", tokens.get(0).id());
 
         assertThat(cluster.config("issuer")).hasContent(config);
         assertThat(IssuerDirectory.in(state("issuer")).tokens()).isEqualTo(tokens);
@@ -67,23 +77,28 @@ class IssuerBackupTest {
     void adaptsTheConfigurationToAnotherStateDirectory() throws IOException {
         configure("new", "");
         restore("new").succeeds();
-        assertThat(cluster.settings("new").config().getString("banyan.security.key")).isEqualTo(cluster.identity("new").files().key().toString());
+        assertThat(cluster.settings("new").config().getString("banyan.security.key"))
+                .isEqualTo(cluster.identity("new").files().key().toString());
     }
 
     @Test
     void keepsAReadOnlyConfigurationAndAcceptsTheOutputOfATerminal() throws IOException {
-        Files.writeString(backup, cluster.at("issuer", "ca", "backup", "-").succeeds().out().replace("\n", "\r\n"));
+        Files.writeString(
+                backup,
+                cluster.at("issuer", "ca", "backup", "-").succeeds().out().replace("\n", "\r\n"));
         configure("new", "");
         Files.setPosixFilePermissions(cluster.config("new"), PosixFilePermissions.fromString("r--r--r--"));
 
         assertThat(restore("new").succeeds().out()).contains("(unchanged)");
-        assertThat(cluster.identity("new").certificate()).isEqualTo(cluster.identity("issuer").certificate());
+        assertThat(cluster.identity("new").certificate())
+                .isEqualTo(cluster.identity("issuer").certificate());
     }
 
     @Test
     void omitsTheTokensOnRequest() throws IOException {
         configure("new", "");
-        cluster.at("new", "ca", "restore", "--without-tokens", backup.toString()).succeeds();
+        cluster.at("new", "ca", "restore", "--without-tokens", backup.toString())
+                .succeeds();
         assertThat(IssuerDirectory.in(state("new")).tokens()).isEmpty();
     }
 
@@ -152,7 +167,10 @@ class IssuerBackupTest {
         String ca = root.resolve("ca").toString();
         TokenCluster.run("ca", "init", "--directory", ca).succeeds();
         TokenCluster.run("ca", "issue", "old", "--directory", ca).succeeds();
-        configure("old", "banyan { name = old, security { certificate = \"DIR/certificate.pem\", key = \"DIR/key.pem\", trusted = \"DIR/trusted.pem\" } }".replace("DIR", ca + "/old"));
+        configure(
+                "old",
+                "banyan { name = old, security { certificate = \"DIR/certificate.pem\", key = \"DIR/key.pem\", trusted = \"DIR/trusted.pem\" } }"
+                        .replace("DIR", ca + "/old"));
         cluster.at("old", "ca", "adopt", "--directory", ca).succeeds();
         cluster.at("old", "ca", "backup", backup.toString()).succeeds();
         String key = Files.readString(Path.of(ca, "old/key.pem"));
@@ -181,7 +199,9 @@ class IssuerBackupTest {
             live.at("issuer", "ca", "restore", backup.toString()).succeeds();
             live.start("issuer");
 
-            await().untilAsserted(() -> assertThat(live.at("issuer", "revoke", "--list").succeeds().out()).contains("stolen"));
+            await().untilAsserted(() -> assertThat(
+                            live.at("issuer", "revoke", "--list").succeeds().out())
+                    .contains("stolen"));
         }
     }
 }

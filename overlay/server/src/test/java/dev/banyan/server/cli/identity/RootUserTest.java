@@ -1,18 +1,19 @@
 package dev.banyan.server.cli.identity;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import dev.banyan.server.service.ServiceFiles;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.server.doctor.ServiceCheck;
+import dev.banyan.server.service.ServiceFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.junit.jupiter.api.BeforeEach;
-import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Root runs commands in the directory of another user. */
 @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "needs root")
@@ -30,7 +31,13 @@ class RootUserTest {
         Files.setAttribute(home, "unix:uid", USER);
         cluster = new TokenCluster(home);
         state = cluster.directory("issuer").resolve("state");
-        TokenCluster.run("init", "--address", "127.0.0.1", "--directory", cluster.directory("issuer").toString()).succeeds();
+        TokenCluster.run(
+                        "init",
+                        "--address",
+                        "127.0.0.1",
+                        "--directory",
+                        cluster.directory("issuer").toString())
+                .succeeds();
     }
 
     private void assertAllIsTheUsers() throws IOException {
@@ -64,8 +71,12 @@ class RootUserTest {
 
     @Test
     void doctorFindsAFileOfRoot() throws IOException {
-        assertThat(ServiceCheck.examine(cluster.config("issuer"), cluster.settings("issuer"))).isEmpty();
+        assertThat(ServiceCheck.examine(cluster.config("issuer"), cluster.settings("issuer")))
+                .isEmpty();
         Files.setAttribute(state.resolve("issuer/ca.key"), "unix:uid", 0);
-        assertThat(ServiceCheck.examine(cluster.config("issuer"), cluster.settings("issuer"))).singleElement().asString().contains("ca.key", "chown -R");
+        assertThat(ServiceCheck.examine(cluster.config("issuer"), cluster.settings("issuer")))
+                .singleElement()
+                .asString()
+                .contains("ca.key", "chown -R");
     }
 }

@@ -1,32 +1,33 @@
 package dev.banyan.server.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import dev.banyan.server.issuer.TokenEntry;
-import dev.banyan.server.issuer.IssuerDirectory;
-import java.util.Map;
-import dev.banyan.overlay.enrol.Declaration;
-import java.util.Optional;
-import dev.banyan.overlay.enrol.IssuerLocation;
-import java.time.Instant;
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Test;
-import java.util.HashMap;
-import dev.banyan.overlay.bulk.disk.RecursiveDelete;
-import dev.banyan.overlay.node.config.NodeConfig;
-import java.util.List;
-import java.time.Duration;
-import dev.banyan.server.cli.Console;
-import dev.banyan.overlay.enrol.JoinToken;
-import java.nio.file.Files;
-import org.junit.jupiter.api.io.TempDir;
-import dev.banyan.tree.config.Section;
-import dev.banyan.overlay.enrol.EnrolResponse;
-import java.io.IOException;
+
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.enrol.Declaration;
+import dev.banyan.overlay.enrol.EnrolResponse;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.enrol.IssuerLocation;
+import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.issuer.IssuerDirectory;
+import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class PodPreparationTest {
     private static final String ISSUER = "b-core-0";
@@ -53,8 +54,10 @@ class PodPreparationTest {
 
         assertThat(prepare(ISSUER)).isEmpty();
 
-        assertThat(issuer().token(token("m1").id()).orElseThrow().terms()).isEqualTo(new TokenEntry.Terms(0, false, List.of(), true, List.of(ISSUER)));
-        assertThat(issuer().token(token("b-core-1").id()).orElseThrow().terms()).isEqualTo(new TokenEntry.Terms(0, true, List.of("b-core-*"), true, List.of(ISSUER)));
+        assertThat(issuer().token(token("m1").id()).orElseThrow().terms())
+                .isEqualTo(new TokenEntry.Terms(0, false, List.of(), true, List.of(ISSUER)));
+        assertThat(issuer().token(token("b-core-1").id()).orElseThrow().terms())
+                .isEqualTo(new TokenEntry.Terms(0, true, List.of("b-core-*"), true, List.of(ISSUER)));
     }
 
     @Test
@@ -144,10 +147,24 @@ class PodPreparationTest {
 
     private Pod pod(String name) throws IOException {
         Path home = Files.createDirectories(directory.resolve(name));
-        Path config = Files.writeString(home.resolve("mounted.conf"),
-                "banyan { name = %s, state-directory = \"%s/state\", link { host = 127.0.0.1, port = 7360 } }".formatted(name, home));
-        return new Pod(config, home.resolve("state"), name, name.contains("core"), "shop", "ns", "m1", "", new Pod.Workload("b-core", false),
-                new Pod.Workload("b-edge", false), home.resolve("operator-token"), home, false);
+        Path config = Files.writeString(
+                home.resolve("mounted.conf"),
+                "banyan { name = %s, state-directory = \"%s/state\", link { host = 127.0.0.1, port = 7360 } }"
+                        .formatted(name, home));
+        return new Pod(
+                config,
+                home.resolve("state"),
+                name,
+                name.contains("core"),
+                "shop",
+                "ns",
+                "m1",
+                "",
+                new Pod.Workload("b-core", false),
+                new Pod.Workload("b-edge", false),
+                home.resolve("operator-token"),
+                home,
+                false);
     }
 
     private Optional<String> prepare(String name) throws IOException {
@@ -169,9 +186,20 @@ class PodPreparationTest {
 
     private void enrol(String name, IssuerLocation location) throws IOException {
         IdentityDirectory identity = pod(name).identity();
-        Declaration declaration = Declaration.of("", Section.at(NodeConfig.raw(pod(name).config()), "banyan"));
+        Declaration declaration =
+                Declaration.of("", Section.at(NodeConfig.raw(pod(name).config()), "banyan"));
         Instant now = Instant.now();
-        identity.store(name, new EnrolResponse.Granted(issuer().issueOwn(name, identity.keys().getPublic(), declaration, Duration.ofDays(1), now),
-                List.of(issuer().ca().read().certificate()), "shop", List.of(), location.addresses(), now, List.of()), location, declaration);
+        identity.store(
+                name,
+                new EnrolResponse.Granted(
+                        issuer().issueOwn(name, identity.keys().getPublic(), declaration, Duration.ofDays(1), now),
+                        List.of(issuer().ca().read().certificate()),
+                        "shop",
+                        List.of(),
+                        location.addresses(),
+                        now,
+                        List.of()),
+                location,
+                declaration);
     }
 }

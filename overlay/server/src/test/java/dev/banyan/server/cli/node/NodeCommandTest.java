@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.node;
 
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -19,6 +18,7 @@ import dev.banyan.server.daemon.NodeProcess;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -254,11 +254,11 @@ class NodeCommandTest {
 
         @Override
         public Optional<String> obstacle() {
- return Optional.empty();
-}
+            return Optional.empty();
+        }
 
-@Override
-public String summary() {
+        @Override
+        public String summary() {
             return SUMMARY;
         }
 

@@ -1,20 +1,21 @@
 package dev.banyan.server.cli.node;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.ArrayList;
-import java.util.concurrent.CompletionStage;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.banyan.server.cli.CommandFailedException;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import dev.banyan.server.cli.CommandFailedException;
-import java.util.ArrayDeque;
-import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class StartReportTest {
     @TempDir
@@ -26,29 +27,40 @@ class StartReportTest {
     /** Starts a node that is ready after these obstacles. */
     private void start(String timeout, String... obstacles) {
         Queue<String> left = new ArrayDeque<>(List.of(obstacles));
-        report(timeout).awaitReady(new NodeRunner.Running() {
-            @Override
-            public String summary() {
-                return "node a";
-            }
+        report(timeout)
+                .awaitReady(
+                        new NodeRunner.Running() {
+                            @Override
+                            public String summary() {
+                                return "node a";
+                            }
 
-            @Override
-            public Optional<String> obstacle() {
-                return Optional.ofNullable(left.poll());
-            }
+                            @Override
+                            public Optional<String> obstacle() {
+                                return Optional.ofNullable(left.poll());
+                            }
 
-            @Override
-            public CompletionStage<Done> ended() {
-                return ended;
-            }
+                            @Override
+                            public CompletionStage<Done> ended() {
+                                return ended;
+                            }
 
-            @Override
-            public void close() {}
-        }, ended);
+                            @Override
+                            public void close() {}
+                        },
+                        ended);
     }
 
     private StartReport report(String timeout) {
-        return new StartReport(Map.of("NOTIFY_SOCKET", "any", "RUNTIME_DIRECTORY", runtime.toString(), "BANYAN_READY_TIMEOUT", timeout), sent::add);
+        return new StartReport(
+                Map.of(
+                        "NOTIFY_SOCKET",
+                        "any",
+                        "RUNTIME_DIRECTORY",
+                        runtime.toString(),
+                        "BANYAN_READY_TIMEOUT",
+                        timeout),
+                sent::add);
     }
 
     @Test

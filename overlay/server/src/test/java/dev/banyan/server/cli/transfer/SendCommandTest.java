@@ -192,8 +192,9 @@ class SendCommandTest extends AdminCommandTest {
                         "  web-2  HOOK  exit code 3: a | no such service",
                         "  web-3  HOOK  ended after 300 s");
         assertThat(recorded.err())
-                .contains("the hook for README.md failed on web-2 (exit code 3: a | no such service), web-3 (ended after"
-                        + " 300 s); send it again");
+                .contains(
+                        "the hook for README.md failed on web-2 (exit code 3: a | no such service), web-3 (ended after"
+                                + " 300 s); send it again");
     }
 
     @Test

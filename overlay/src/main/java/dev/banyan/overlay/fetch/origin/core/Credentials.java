@@ -44,10 +44,22 @@ public final class Credentials {
         String all = query + " " + String.join(" ", request.headers().values());
         return Stream.of(
                         find(EPOCH_EXPIRY, query, Credentials::epoch),
-                        find(AZURE_EXPIRY, query, text -> OffsetDateTime.parse(text).toInstant()),
-                        find(V4_START, query, text -> OffsetDateTime.parse(text, V4_TIME).toInstant())
-                                .flatMap(start -> find(V4_SECONDS, query, text -> start.plusSeconds(Long.parseLong(text)))),
-                        find(JWT_CLAIMS, all, text -> new String(Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8))
+                        find(
+                                AZURE_EXPIRY,
+                                query,
+                                text -> OffsetDateTime.parse(text).toInstant()),
+                        find(
+                                        V4_START,
+                                        query,
+                                        text -> OffsetDateTime.parse(text, V4_TIME)
+                                                .toInstant())
+                                .flatMap(start ->
+                                        find(V4_SECONDS, query, text -> start.plusSeconds(Long.parseLong(text)))),
+                        find(
+                                        JWT_CLAIMS,
+                                        all,
+                                        text -> new String(
+                                                Base64.getUrlDecoder().decode(text), StandardCharsets.UTF_8))
                                 .flatMap(claims -> find(JWT_EXPIRY, claims, Credentials::epoch)))
                 .flatMap(Optional::stream)
                 .min(Comparator.naturalOrder());

@@ -82,8 +82,10 @@ public record ResponseHead(HttpUrl url, int status, Map<String, List<String>> he
     public static Optional<Instant> parseDate(String text) {
         try {
             // Without the day of the week, which servers get wrong and nothing depends on.
-            String date = inCurrentDateFormat(text.substring(text.indexOf(',') + 1).strip());
-            return Optional.of(OffsetDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME).toInstant());
+            String date =
+                    inCurrentDateFormat(text.substring(text.indexOf(',') + 1).strip());
+            return Optional.of(OffsetDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
+                    .toInstant());
         } catch (DateTimeParseException e) {
             return Optional.empty();
         }

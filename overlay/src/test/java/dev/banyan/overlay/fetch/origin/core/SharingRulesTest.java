@@ -164,7 +164,8 @@ class SharingRulesTest {
         String store = "X-Goog-Generation: 1";
         String marking = "Cache-Control: private, max-age=0";
 
-        assertThat(key(URL + "?X-Goog-Signature=a", TAG, store, marking)).contains(keyFor("Bearer b", TAG, store, marking));
+        assertThat(key(URL + "?X-Goog-Signature=a", TAG, store, marking))
+                .contains(keyFor("Bearer b", TAG, store, marking));
         assertThat(key(URL, TAG, marking)).isEmpty();
         assertThat(key(URL, MODIFIED, LATER, store, marking)).isEmpty();
         assertThat(key(URL, TAG, store, "Cache-Control: private")).isEmpty();
