@@ -66,7 +66,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
     private final Signals signals;
     private final Executor late;
     private final CompletableFuture<String> signal = new CompletableFuture<>();
-    private final StartReport report = new StartReport(System.getenv(), Systemd::send);
+    private final StartReport report = new StartReport(System.getenv(), Systemd::send, System::nanoTime);
     private volatile boolean starting;
     private boolean levelIsConfigured;
 

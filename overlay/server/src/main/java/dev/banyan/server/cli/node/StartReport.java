@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.node;
 
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.ExitCode;
@@ -14,32 +16,38 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import picocli.CommandLine.TypeConversionException;
 
 /**
  * Tells systemd when the node is ready, or why it is not. Does nothing unless the unit has {@code Type=notify}. Used by one thread; blocking.
  *
- * <p>A start fails if the node does not reach its cluster in time. The restart that follows keeps running regardless, because a node whose seeds are down
- * still serves its cache. A file in the unit's runtime directory links the two.
+ * <p>The unit is never active without its cluster: a start fails if the node does not reach it in time. The restarts that follow wait longer, because
+ * a node whose seeds are down still serves its cache. They also have a limit, because commands and other units may be waiting for them. A file in the
+ * unit's runtime directory links the attempts.
  */
 final class StartReport {
-    private static final Logger LOG = LoggerFactory.getLogger(StartReport.class);
     private static final String TIMEOUT_VARIABLE = "BANYAN_READY_TIMEOUT";
     private static final String READY = "READY=1";
     private static final Duration POLL = Duration.ofMillis(100);
     private static final Duration LATE_POLL = Duration.ofSeconds(1);
+
+    private static final Duration STATUS_INTERVAL = Duration.ofSeconds(10);
+    private static final Duration RETRY_EXTENSION = Duration.ofMinutes(10);
+
+    /** Lets the node report the cause and stop before systemd's own timeout. */
+    private static final Duration EXIT_TIME = Duration.ofMinutes(2);
 
     /** Below the size of systemd's buffer. */
     private static final int STATUS_CHARS_MAX = 1000;
 
     private final Map<String, String> environment;
     private final Consumer<List<String>> systemd;
+    private final LongSupplier nanoClock;
 
-    StartReport(Map<String, String> environment, Consumer<List<String>> systemd) {
+    StartReport(Map<String, String> environment, Consumer<List<String>> systemd, LongSupplier nanoClock) {
         this.environment = environment;
         this.systemd = systemd;
+        this.nanoClock = nanoClock;
     }
 
     private boolean isExpected() {
@@ -53,26 +61,27 @@ final class StartReport {
         }
         Optional<Duration> timeout = timeout();
         boolean hasFailedBefore = timeout.isPresent() && marker().toFile().delete();
-        long startNanos = System.nanoTime();
-        boolean isLate = false;
+        Optional<Duration> limit = timeout.map(time -> hasFailedBefore ? time.plus(RETRY_EXTENSION) : time);
+        long startNanos = nanoClock.getAsLong();
+        Duration nextStatus = Duration.ZERO;
         while (!ended.isDone()) {
             Optional<String> obstacle = node.obstacle();
             if (obstacle.isEmpty()) {
                 systemd.accept(List.of(READY, status(node.summary())));
                 return;
             }
-            if (!isLate
-                    && timeout.isPresent()
-                    && Duration.ofNanos(System.nanoTime() - startNanos).compareTo(timeout.get()) >= 0) {
-                String cause = "the node is not ready after " + Durations.text(timeout.get()) + ": " + obstacle.get();
-                if (!hasFailedBefore) {
-                    throw failure(cause);
-                }
-                LOG.warn("{}; it keeps running and trying", cause);
-                systemd.accept(List.of(READY, status(cause)));
-                isLate = true;
+            Duration waited = Duration.ofNanos(nanoClock.getAsLong() - startNanos);
+            if (limit.isPresent() && waited.compareTo(limit.get()) >= 0) {
+                throw failure("the node is not ready after " + Durations.text(limit.get()) + ": " + obstacle.get());
             }
-            Waiting.pause(isLate ? LATE_POLL : POLL);
+            if (hasFailedBefore && waited.compareTo(nextStatus) >= 0) {
+                nextStatus = waited.plus(STATUS_INTERVAL);
+                Duration left = limit.orElseThrow().minus(waited).plus(EXIT_TIME);
+                systemd.accept(List.of(
+                        "EXTEND_TIMEOUT_USEC=" + TimeUnit.MICROSECONDS.convert(left),
+                        status("the node is not ready: " + obstacle.get())));
+            }
+            Waiting.pause(hasFailedBefore ? LATE_POLL : POLL);
         }
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.node;
 
+import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -24,7 +25,9 @@ class StartReportTest {
     private final List<List<String>> sent = new ArrayList<>();
     private final CompletableFuture<Done> ended = new CompletableFuture<>();
 
-    /** Starts a node that is ready after these obstacles. */
+    private long nowNanos;
+
+    /** Starts a node that is ready after these obstacles, each of which lasts six minutes. */
     private void start(String timeout, String... obstacles) {
         Queue<String> left = new ArrayDeque<>(List.of(obstacles));
         report(timeout)
@@ -37,6 +40,7 @@ class StartReportTest {
 
                             @Override
                             public Optional<String> obstacle() {
+                                nowNanos += Duration.ofMinutes(6).toNanos();
                                 return Optional.ofNullable(left.poll());
                             }
 
@@ -60,7 +64,8 @@ class StartReportTest {
                         runtime.toString(),
                         "BANYAN_READY_TIMEOUT",
                         timeout),
-                sent::add);
+                sent::add,
+                () -> nowNanos);
     }
 
     @Test
@@ -76,9 +81,16 @@ class StartReportTest {
 
         start("0s", "no seed");
         assertThat(sent).hasSize(2).endsWith(List.of("READY=1", "STATUS=node a"));
-        assertThat(sent.get(0).toString()).contains("READY=1", "not ready", "no seed");
+        assertThat(sent.get(0).toString()).contains("EXTEND_TIMEOUT_USEC=360000000", "not ready", "no seed").doesNotContain("READY=1");
 
         assertThatThrownBy(() -> start("0s", "no seed")).hasMessageContaining("no seed");
+    }
+
+    @Test
+    void aRepeatedStartWithoutTheClusterFailsToo() {
+        assertThatThrownBy(() -> start("0s", "no seed")).hasMessageContaining("no seed");
+        assertThatThrownBy(() -> start("0s", "no seed", "no seed")).hasMessageContaining("no seed");
+        assertThat(sent.toString()).doesNotContain("READY=1");
     }
 
     @Test
