@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.UserPrincipal;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;
@@ -125,30 +124,14 @@ public final class SecretFiles {
 
     /** Creates a directory for this user alone, unless it exists. Missing parents get the default permissions. */
     public static void createDirectory(Path directory) throws IOException {
-        refuseForeignLinks(directory);
+        RootAccess.refuseForeignLinks(directory);
         try {
             owned(directory.toAbsolutePath(), "rwx------").createDirectories();
         } catch (FileAlreadyExistsException e) {
             throw new IOException(e.getFile() + " is not a directory", e);
         }
     }
-    /** Throws if this is root, and the path passes through another user's symbolic link to something that this user does not own. */
-    public static void refuseForeignLinks(Path path) throws IOException {
-        if (!"root".equals(System.getProperty("user.name"))) {
-            return;
-        }
-        for (Path part = path.toAbsolutePath(); part != null; part = part.getParent()) {
-            if (Files.isSymbolicLink(part)) {
-                UserPrincipal owner = Files.getOwner(part, LinkOption.NOFOLLOW_LINKS);
-                if (!owner.getName().equals("root")
-                        && !(Files.exists(part) && Files.getOwner(part).equals(owner))) {
-                    throw new IOException(part + " is a symbolic link of the user " + owner.getName()
-                            + " to a file that this user does not own; remove it, or run this as that user");
-                }
-            }
-        }
-    }
-
+    
     private static AtomicFile owned(Path path, String permissions) {
         return AtomicFile.at(path).withPermissions(permissions).withSetup(SecretFiles::inheritOwner);
     }
@@ -163,8 +146,10 @@ public final class SecretFiles {
             return;
         }
         try {
-            Files.setAttribute(created, "unix:gid", Files.getAttribute(parent, "unix:gid"), LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(created, "unix:uid", Files.getAttribute(parent, "unix:uid"), LinkOption.NOFOLLOW_LINKS);
+            RootAccess.change(created, (entry, directory) -> {
+                entry.setGroup(directory.group());
+                entry.setOwner(directory.owner());
+            });
         } catch (FileSystemException e) {
             // Root in a container may lack CAP_CHOWN. It then runs the node itself.
         }

@@ -1,5 +1,8 @@
 package dev.banyan.server.issuer;
 
+import java.util.Optional;
+import dev.banyan.overlay.security.RootAccess;
+import java.util.regex.Pattern;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.durable.AtomicFile;
@@ -26,6 +29,8 @@ import java.util.TreeMap;
  */
 public final class IssuerBackup {
     private static final List<String> CREDENTIALS = List.of("certificate", "key", "trusted");
+    private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
+    private static final String ISSUER_KEY = "issuer/issuer.key";
     private static final String STAGING = "restore" + AtomicFile.TEMPORARY_SUFFIX;
 
     /** In the order of their installation: the node cannot start without its identity. */
@@ -47,12 +52,11 @@ public final class IssuerBackup {
         IssuerFiles.verify(state);
         SortedMap<String, String> credentials = new TreeMap<>();
         for (Map.Entry<String, Path> file : credentialsOutside(config, state).entrySet()) {
-            SecretFiles.refuseForeignLinks(file.getValue());
-            credentials.put(file.getKey(), Files.readString(file.getValue()));
+            credentials.put(file.getKey(), RootAccess.read(file.getValue()));
         }
         boolean isPrivate = !Files.getPosixFilePermissions(config).contains(PosixFilePermission.OTHERS_READ);
         return new IssuerBackup(new BackupContent(
-                System.currentTimeMillis(), state.toString(), Files.readString(config), isPrivate, files, credentials));
+                System.currentTimeMillis(), state.toString(), RootAccess.read(config), isPrivate, files, credentials));
     }
 
     /** An issuer that has adopted a CA keeps its certificates where the operator has put them. */
@@ -92,43 +96,51 @@ public final class IssuerBackup {
         return Path.of(content.stateDirectory());
     }
 
-    /** This backup without its join tokens, which may have been deleted or used up since. */
-    public IssuerBackup withoutTokens() {
-        SortedMap<String, String> files = new TreeMap<>(content.files());
-        files.keySet().removeIf(name -> name.startsWith("issuer/tokens/") || name.startsWith("issuer/uses/"));
-        return new IssuerBackup(new BackupContent(
-                content.createdMillis(),
-                content.stateDirectory(),
-                content.config(),
-                content.privateConfig(),
-                files,
-                content.credentials()));
+    /** Whether both are backups of one issuer. Its key survives a rotation of the CA. */
+    public boolean hasSameIssuer(IssuerBackup other) {
+        return Objects.equals(content.files().get(ISSUER_KEY), other.content.files().get(ISSUER_KEY));
+    }
+
+    /** Whether the backup contains join tokens. */
+    public boolean hasTokens() {
+        return content.files().keySet().stream().anyMatch(IssuerBackup::isToken);
+    }
+
+    private static boolean isToken(String name) {
+        return name.startsWith("issuer/tokens/");
+    }
+
+    /** Whether the configuration includes other files, which the backup lacks. */
+    public boolean hasIncludes() {
+        return INCLUDE.matcher(content.config()).find();
     }
 
     /**
      * Restores the issuer. Never replaces an issuer or an identity. Can be repeated after a crash; the identity is installed last.
      *
      * @param config replaced by the backup's if it is missing, or if it is writable and describes no node yet
-     * @return whether the configuration was written
+     * @param withTokens whether to restore the join tokens, which may have been deleted or used up since
+     * @return the file to which the backup's configuration was written, if any
      */
-    public boolean restore(Path config, Path stateDirectory) throws IOException {
+    public Optional<Path> restore(Path config, Path stateDirectory, boolean withTokens) throws IOException {
         Path state = stateDirectory.toAbsolutePath().normalize();
         RestoredConfig target = new RestoredConfig(config, state, content);
         boolean writesConfig = target.isReplaceable();
-        if (!writesConfig) {
-            target.requireSameNode();
-        }
         SecretFiles.createDirectory(state);
         try (StateDirectory ignored = StateDirectory.borrow(state)) {
-            requireNothingToLose(state);
+            requireNothingToLose(config, state);
+            if (!writesConfig) {
+                target.requireSameNode();
+            }
             Path staging = state.resolve(STAGING);
             try {
-                stage(staging);
+                stage(staging, withTokens);
                 if (writesConfig) {
                     target.write();
                 }
                 target.writeMissing(credentialsOutside(config, state));
                 install(staging, state);
+                return writesConfig ? Optional.of(config) : target.writeBeside();
             } finally {
                 RecursiveDelete.delete(staging);
             }
@@ -136,39 +148,44 @@ public final class IssuerBackup {
             throw new IOException(
                     e.getCause() == null ? "a node is running in " + state + "; stop it first" : e.getMessage(), e);
         }
-        return writesConfig;
     }
 
-    private void requireNothingToLose(Path state) throws IOException {
+    private void requireNothingToLose(Path config, Path state) throws IOException {
         for (String entry : IRREPLACEABLE) {
             SortedMap<String, String> present = IssuerFiles.read(state, List.of(entry));
             SortedMap<String, String> saved = new TreeMap<>(content.files());
-            saved.keySet().removeIf(name -> !name.startsWith(entry + "/"));
+            saved.keySet().removeIf(name -> !name.startsWith(entry + "/") || (isToken(name) && !present.containsKey(name)));
             if (!present.isEmpty() && !present.equals(saved)) {
                 throw new IOException(
                         state.resolve(entry)
-                                + " differs from the backup, and is never replaced; to discard it, move it elsewhere and repeat the command");
+                                + " differs from the backup, and is never replaced; to discard this node, move " + state + " and " + config + " elsewhere, and repeat the command");
             }
         }
     }
 
-    private void stage(Path staging) throws IOException {
+    private void stage(Path staging, boolean withTokens) throws IOException {
         RecursiveDelete.delete(staging);
         SecretFiles.createDirectory(staging);
         for (String entry : IRREPLACEABLE) {
             SecretFiles.createDirectory(staging.resolve(entry));
         }
         for (Map.Entry<String, String> file : content.files().entrySet()) {
-            SecretFiles.write(SecretFiles.Content.secret(staging.resolve(file.getKey()), file.getValue()));
+            if (withTokens || !isToken(file.getKey())) {
+                SecretFiles.write(SecretFiles.Content.secret(staging.resolve(file.getKey()), file.getValue()));
+            }
         }
         IssuerFiles.verify(staging);
     }
 
-    /** Records that the directory already has are kept, because they may be newer. */
+    /** Records that the directory already has are kept, because they may be newer. A repeated restore can add the tokens. */
     private void install(Path staging, Path state) throws IOException {
+        boolean hasIssuer = IssuerDirectory.in(state).exists();
         for (String name : content.files().keySet()) {
             Path file = state.resolve(name);
-            if (IRREPLACEABLE.stream().noneMatch(Path.of(name)::startsWith) && Files.notExists(file)) {
+            boolean isSeparate = isToken(name)
+                    ? hasIssuer && Files.exists(staging.resolve(name))
+                    : IRREPLACEABLE.stream().noneMatch(Path.of(name)::startsWith);
+            if (isSeparate && Files.notExists(file)) {
                 SecretFiles.createDirectory(Objects.requireNonNull(file.getParent()));
                 AtomicFile.at(file).moveFrom(staging.resolve(name));
             }

@@ -1,12 +1,11 @@
 package dev.banyan.server.issuer;
 
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.security.PemFile;
-import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.security.Signer;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -55,9 +54,9 @@ final class IssuerFiles {
             return;
         }
         try {
-            SecretFiles.refuseForeignLinks(path);
+            RootAccess.refuseForeignLinks(path);
             if (!Files.isDirectory(path)) {
-                files.put(name, new String(Files.readAllBytes(path), StandardCharsets.UTF_8));
+                files.put(name, RootAccess.read(path));
                 return;
             }
             try (Stream<Path> children = Files.list(path)) {

@@ -1,5 +1,8 @@
 package dev.banyan.server.issuer;
 
+import java.util.Optional;
+import dev.banyan.overlay.security.RootAccess;
+import java.nio.file.attribute.PosixFileAttributes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
@@ -9,7 +12,6 @@ import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.service.ServiceFiles;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
@@ -43,19 +45,39 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
         }
     }
 
-    /** Writes the backup's configuration for this state directory, and keeps a copy of the file that it replaces. */
+    /** The backup's configuration for this state directory. A receive directory in its default place moves with it. */
+    private String text() {
+        Path former = Path.of(backup.stateDirectory());
+        if (state.equals(former)) {
+            return backup.config();
+        }
+        return backup.config()
+                        .replace("\"" + former + '/', "\"" + state + '/')
+                        .replace(quoted(former.resolveSibling("received")), quoted(state.resolveSibling("received")))
+                + "\nbanyan.state-directory = " + quoted(state) + "\n";
+    }
+
+    private static String quoted(Path path) {
+        return ConfigUtil.quoteString(path.toString());
+    }
+
+    /** Saves the backup's configuration beside a file that is kept, unless they are equal or the directory is read-only. Returns the copy. */
+    Optional<Path> writeBeside() throws IOException {
+        if (RootAccess.read(file).equals(text()) || !Files.isWritable(file.resolveSibling("."))) {
+            return Optional.empty();
+        }
+        Path copy = file.resolveSibling(file.getFileName() + ".from-backup");
+        SecretFiles.write(SecretFiles.Content.secret(copy, text()));
+        return Optional.of(copy);
+    }
+
+    /** Writes the backup's configuration, and keeps a copy of the file that it replaces. */
     void write() throws IOException {
-        String text = backup.config();
-        if (!state.toString().equals(backup.stateDirectory())) {
-            text = text.replace('"' + backup.stateDirectory() + '/', "\"" + state + '/') + "\nbanyan.state-directory = "
-                    + ConfigUtil.quoteString(state.toString()) + "\n";
-        }
         if (Files.exists(file)) {
-            SecretFiles.refuseForeignLinks(file);
             SecretFiles.write(SecretFiles.Content.secret(
-                    file.resolveSibling(file.getFileName() + ".before-restore"), Files.readString(file)));
+                    file.resolveSibling(file.getFileName() + ".before-restore"), RootAccess.read(file)));
         }
-        writeForNode(file, text, backup.privateConfig() ? "rw-r-----" : "rw-r--r--", "unix:gid");
+        writeForNode(file, text(), backup.privateConfig() ? "rw-r-----" : "rw-r--r--", (entry, directory) -> entry.setGroup(Files.readAttributes(state, PosixFileAttributes.class).group()));
     }
 
     /** @param credentials the files by their settings */
@@ -67,20 +89,20 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
                     throw new IOException(file + " names the missing file " + credential.getValue()
                             + "; remove banyan.security there to use the backup's identity");
                 }
-                writeForNode(credential.getValue(), text, "rw-------", "unix:uid");
+                writeForNode(credential.getValue(), text, "rw-------", (entry, directory) -> entry.setOwner(Files.getOwner(state)));
             }
         }
     }
 
-    /** @param owner the attribute that root copies from the state directory, so that the node can read the file */
-    private void writeForNode(Path path, String text, String permissions, String owner) throws IOException {
+    /** @param access how root lets the node read the file */
+    private void writeForNode(Path path, String text, String permissions, RootAccess.Change access) throws IOException {
         ServiceFiles.createParents(path);
         AtomicFile.at(path)
                 .withPermissions(permissions)
                 .withSetup(created -> {
                     ServiceFiles.share(created, permissions);
                     if (Files.getAttribute(created, "unix:uid").equals(0)) {
-                        Files.setAttribute(created, owner, Files.getAttribute(state, owner), LinkOption.NOFOLLOW_LINKS);
+                        RootAccess.change(created, access);
                     }
                 })
                 .write(text);

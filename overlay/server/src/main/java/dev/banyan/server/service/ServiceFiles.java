@@ -1,5 +1,6 @@
 package dev.banyan.server.service;
 
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.security.SecretFiles;
@@ -68,7 +69,7 @@ public final class ServiceFiles {
      */
     public static void share(Path created, String permissions) throws IOException {
         if (uid(Objects.requireNonNull(created.toAbsolutePath().getParent())) == 0 && uid(created) == 0) {
-            Files.setPosixFilePermissions(created, PosixFilePermissions.fromString(permissions));
+            RootAccess.change(created, (entry, directory) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
         } else {
             SecretFiles.inheritOwner(created);
         }
@@ -76,7 +77,7 @@ public final class ServiceFiles {
 
     /** Creates the missing parents of a file, so that the node can enter them. */
     public static void createParents(Path file) throws IOException {
-        SecretFiles.refuseForeignLinks(file);
+        RootAccess.refuseForeignLinks(file);
         AtomicFile.at(Objects.requireNonNull(file.toAbsolutePath().getParent()))
                 .withSetup(created -> share(created, "rwxr-xr-x"))
                 .createDirectories();

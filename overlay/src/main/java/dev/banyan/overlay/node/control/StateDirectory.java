@@ -1,5 +1,7 @@
 package dev.banyan.overlay.node.control;
 
+import java.nio.file.LinkOption;
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.group.DataAddress;
@@ -63,7 +65,7 @@ public final class StateDirectory implements AutoCloseable {
     /** As {@link #take}, for a command that may run as root. The node's user can still open the lock files afterwards. */
     public static StateDirectory borrow(Path directory) throws IOException {
         for (Path file : List.of(directory.resolve("lock"), directory.resolve("lock.jvm"))) {
-            SecretFiles.refuseForeignLinks(file);
+            RootAccess.refuseForeignLinks(file);
             if (Files.notExists(file)) {
                 SecretFiles.inheritOwner(Files.createFile(file));
             }
@@ -94,7 +96,7 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     private static FileChannel open(Path file) throws IOException {
-        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
+        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Several paths may lead to one directory. */

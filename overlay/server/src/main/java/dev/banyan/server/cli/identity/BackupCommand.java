@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.identity;
 
+import java.io.InputStream;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
@@ -11,7 +12,6 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -25,11 +25,9 @@ import picocli.CommandLine.Parameters;
         },
         footer = {"banyan ca backup issuer.backup", "banyan ca backup - | gpg --symmetric --output issuer.gpg"})
 public final class BackupCommand implements Runnable {
-    private static final Pattern INCLUDE = Pattern.compile("(?m)^\\s*include\\s");
-
     private final Console console;
 
-    @Parameters(paramLabel = "FILE", description = "The file to write or replace, or '-' for stdout.")
+    @Parameters(paramLabel = "FILE", description = "The file to write, or '-' for stdout. Only a backup of the same issuer is replaced.")
     private Path file = Path.of("");
 
     @Mixin
@@ -42,8 +40,9 @@ public final class BackupCommand implements Runnable {
     @Override
     public void run() {
         try {
-            write(IssuerBackup.take(node.file(), node.stateDirectory()).text());
-            if (INCLUDE.matcher(Files.readString(node.file())).find()) {
+            IssuerBackup backup = IssuerBackup.take(node.file(), node.stateDirectory());
+            write(backup);
+            if (backup.hasIncludes()) {
                 console.error("warning: the backup lacks the files that " + node.file() + " includes; save them too");
             }
         } catch (IOException e) {
@@ -51,7 +50,8 @@ public final class BackupCommand implements Runnable {
         }
     }
 
-    private void write(String text) throws IOException {
+    private void write(IssuerBackup backup) throws IOException {
+        String text = backup.text();
         if (file.toString().equals("-")) {
             console.print(text.strip());
             if (console.outFailed()) {
@@ -60,9 +60,20 @@ public final class BackupCommand implements Runnable {
         } else if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)
                 && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " is not a regular file; name one, or '-' for stdout");
+        } else if (Files.exists(file) && Files.size(file) > 0 && !isEarlierVersionOf(backup)) {
+            throw new IOException(file + " exists, and is not a readable backup of this issuer; name another file, or remove it");
         } else {
             AtomicFile.at(file).withPermissions("rw-------").write(text);
             console.print("backed up the issuer to " + file + "; keep it secret: it contains the CA's key");
+        }
+    }
+
+    /** After a mistaken {@code init} on a new machine, the file may be the only copy of the real CA. */
+    private boolean isEarlierVersionOf(IssuerBackup backup) {
+        try (InputStream in = Files.newInputStream(file)) {
+            return IssuerBackup.read(in).hasSameIssuer(backup);
+        } catch (IOException e) {
+            return false;
         }
     }
 

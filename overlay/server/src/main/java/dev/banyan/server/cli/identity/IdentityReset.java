@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.durable.AtomicFile;
@@ -122,7 +123,7 @@ public final class IdentityReset {
             throw new IOException("it is the issuer; if this machine is a clone and the original has the CA, delete "
                     + issuer.path() + " here, and repeat the command");
         }
-        SecretFiles.refuseForeignLinks(identity.path());
+        RootAccess.refuseForeignLinks(identity.path());
         if (certificate.isPresent() && !Files.isWritable(file)) {
             throw new AccessDeniedException(file.toString());
         }

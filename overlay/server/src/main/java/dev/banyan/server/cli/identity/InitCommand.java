@@ -92,6 +92,7 @@ public final class InitCommand implements Runnable {
                     isNew,
                     lifetime == null ? List.of() : List.of("issuer.certificate-lifetime = " + setting(lifetime)));
             setup.report(console, isNew ? "initialised" : "already initialised");
+            warnOfIgnoredOptions(NodeSetup.of(options).configured());
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
@@ -99,6 +100,16 @@ public final class InitCommand implements Runnable {
         console.print("  " + NodeSetup.command() + " token create" + setup.nodeOption());
         console.note("back up the issuer, because the CA's key in " + issuer.path() + " cannot be recreated:");
         console.note("  " + NodeSetup.command() + " ca backup FILE" + setup.nodeOption());
+    }
+
+    private void warnOfIgnoredOptions(Config banyan) {
+        Section settings = Section.at(banyan, "");
+        if (!deployers.isEmpty() && !(settings.has("deploy.from") && settings.texts("deploy.from").containsAll(deployers))) {
+            console.error("warning: --deploy-from was not applied to the existing configuration; set banyan.deploy.from there");
+        }
+        if (lifetime != null && lifetime.toSeconds() != IssuerSettings.from(settings.section("issuer")).certificateLifetime().toSeconds()) {
+            console.error("warning: --certificate-lifetime was not applied to the existing configuration; set banyan.issuer.certificate-lifetime there");
+        }
     }
 
     private static String setting(Duration duration) {

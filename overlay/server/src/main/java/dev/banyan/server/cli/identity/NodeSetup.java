@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.security.RootAccess;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
@@ -287,10 +288,7 @@ final class NodeSetup {
             lines.add(key + " = " + enrolment.getValue(key).render(ConfigRenderOptions.concise()));
         }
         lines.addAll(addressLines(link, isEdge, address.detected()));
-        // Several nodes on one machine have their own directories or loopback addresses, and cannot share the port.
-        boolean isOnlyNode = options.directory == null
-                && (options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*"));
-        if (isOnlyNode && link.port() + PORT_DISTANCE <= PORT_MAX && existing.getInt("admin.port") == 0) {
+        if (isMainNode(link) && link.port() + PORT_DISTANCE <= PORT_MAX && existing.getInt("admin.port") == 0) {
             lines.add("admin.port = " + (link.port() + PORT_DISTANCE));
         }
         options.labels.forEach((key, value) -> lines.add("labels." + quoted(key) + " = " + quoted(value)));
@@ -310,6 +308,16 @@ final class NodeSetup {
         }
         lines.addAll(more);
         append(lines);
+    }
+
+    /** Only one node of a machine can have the standard admin port. The others have their own directories, and other addresses or ports. */
+    private boolean isMainNode(ListenSettings link) {
+        if (options.directory == null) {
+            return options.address == null || !link.host().matches("127\\.(?!0\\.0\\.1$).*");
+        }
+        return link.port() == LINK_PORT
+                && !link.host().startsWith("127.")
+                && (Hosts.isWildcard(link.host()) || link.host().equals(LocalMachine.addressToward(List.of())));
     }
 
     private List<String> addressLines(ListenSettings link, boolean isEdge, boolean isDetected) {
@@ -358,7 +366,7 @@ final class NodeSetup {
         String text = (isNew ? "# " : "\n# ")
                 + comment
                 + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
-        SecretFiles.refuseForeignLinks(file);
+        RootAccess.refuseForeignLinks(file);
         Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
         if (isNew) {
             ServiceFiles.share(file, "rw-r--r--");

@@ -1,5 +1,11 @@
 package dev.banyan.server.cli.identity;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import dev.banyan.overlay.link.Hosts;
+import java.util.Objects;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
@@ -37,9 +43,15 @@ public final class RestoreCommand implements Runnable {
     private Path file = Path.of("");
 
     @Option(
-            names = "--without-tokens",
-            description = "Omit the join tokens, which may have been deleted or used up since the backup.")
-    private boolean withoutTokens;
+            names = "--with-tokens",
+            description = "Also restore the join tokens, even those that were deleted or used up after the backup.")
+    private boolean withTokens;
+
+    @Option(
+            names = "--directory",
+            paramLabel = "DIR",
+            description = "Where to write node.conf and the node's state, as for 'banyan init' (default: the state directory that --node names, or else the backup's).")
+    private @Nullable Path directory;
 
     @Mixin
     private final NodeOptions node = new NodeOptions();
@@ -50,19 +62,31 @@ public final class RestoreCommand implements Runnable {
 
     @Override
     public void run() {
-        IssuerBackup backup = withoutTokens ? read().withoutTokens() : read();
+        if (directory != null) {
+            node.select(directory.resolve("node.conf"));
+        }
         Path config = node.fileToSetUp();
-        Path state = Files.exists(config) ? node.stateDirectory() : backup.stateDirectory();
+        IssuerBackup backup = read();
+        Path state = Files.exists(config)
+                ? node.stateDirectory()
+                : directory != null ? config.resolveSibling("state") : backup.stateDirectory();
         try {
-            boolean wroteConfig = backup.restore(config, state);
+            Optional<Path> written = backup.restore(config, state, withTokens);
+            boolean wroteConfig = written.equals(Optional.of(config));
             console.print("restored the issuer as of " + backup.created().truncatedTo(ChronoUnit.SECONDS));
             console.print("  state:  " + state);
             console.print("  config: " + config + (wroteConfig ? " (from the backup)" : " (unchanged)"));
-            warnOfTokens(IssuerDirectory.in(state));
+            if (!wroteConfig) {
+                written.ifPresent(copy -> console.error("warning: the backup has other settings; compare them in " + copy));
+            } else if (backup.hasIncludes()) {
+                console.error("warning: the backup lacks the files that " + config + " includes; restore them too");
+            }
+            warnOfTokens(backup, IssuerDirectory.in(state));
+            warnOfAddress(config);
         } catch (IOException e) {
             throw new CommandFailedException("cannot restore the issuer: " + BackupCommand.describe(e), e);
         }
-        console.note("later revocations and deployments return from the other nodes; later tokens are invalid");
+        console.note("later revocations and deployments return from the other nodes");
         NodeSetup.printStart(console, config);
     }
 
@@ -76,7 +100,23 @@ public final class RestoreCommand implements Runnable {
         }
     }
 
-    private void warnOfTokens(IssuerDirectory issuer) throws IOException {
+    private void warnOfAddress(Path config) {
+        String host = NodeConfig.raw(config).getString("banyan.link.host");
+        if (Hosts.isAbsent(host)) {
+            console.error("warning: this machine does not have the issuer's address " + host
+                    + "; assign it, or move the issuer with '" + NodeSetup.command() + " init --address HOST"
+                    + (config.equals(NodeOptions.installed().toAbsolutePath().normalize())
+                            ? ""
+                            : " --directory " + ShellWord.of(Objects.requireNonNull(config.getParent())))
+                    + "'");
+        }
+    }
+
+    private void warnOfTokens(IssuerBackup backup, IssuerDirectory issuer) throws IOException {
+        if (backup.hasTokens() && issuer.tokens().isEmpty()) {
+            console.error("warning: the join tokens were not restored, because they may have been deleted or used up since;"
+                    + " create new ones, or repeat this with --with-tokens before you start the node");
+        }
         List<String> valid = new ArrayList<>();
         for (TokenEntry token : issuer.tokens()) {
             if (!token.isExpired(Instant.now()) && !token.isUsedUp(issuer.uses(token))) {

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.options;
 
+import dev.banyan.server.cli.ExitCode;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.fetch.cache.ContentCache;
@@ -54,10 +55,25 @@ public final class NodeOptions {
         return config;
     }
 
+    /** Selects the file that {@code --directory} implies. */
+    public void select(Path file) {
+        if (!isDefault()) {
+            throw new CommandFailedException("pass either --directory or --node", ExitCode.USAGE);
+        }
+        config = file;
+    }
+
+    private boolean isDefault() {
+        return config.equals(Path.of(System.getProperty("banyan.node", "conf/node-1.conf")));
+    }
+
     /** Selects the installation's file in place of an example node, and returns the selected file, which need not exist. */
     public Path fileToSetUp() {
         if (config.equals(Path.of("conf/node-1.conf"))) {
             config = installed();
+        }
+        if (!overrides.isEmpty() && Files.notExists(config)) {
+            throw new CommandFailedException("--set needs the missing file " + config + "; choose a place with --directory", ExitCode.USAGE);
         }
         return config.toAbsolutePath().normalize();
     }
@@ -77,7 +93,7 @@ public final class NodeOptions {
     /** Returns these options, each preceded by a space, for use in a suggested command. */
     public String typed() {
         StringBuilder typed = new StringBuilder();
-        if (!config.equals(Path.of(System.getProperty("banyan.node", "conf/node-1.conf")))) {
+        if (!isDefault()) {
             typed.append(" --node ").append(ShellWord.of(config));
         }
         overrides.forEach(override -> typed.append(" --set ").append(ShellWord.of(override)));

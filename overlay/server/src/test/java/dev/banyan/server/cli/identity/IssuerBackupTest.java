@@ -56,7 +56,7 @@ class IssuerBackupTest {
     }
 
     private TokenCluster.Run restore(String name) {
-        return cluster.at(name, "ca", "restore", backup.toString());
+        return cluster.at(name, "ca", "restore", "--with-tokens", backup.toString());
     }
 
     @Test
@@ -95,11 +95,39 @@ class IssuerBackupTest {
     }
 
     @Test
-    void omitsTheTokensOnRequest() throws IOException {
+    void omitsTheTokensUntilTheyAreRequested() throws IOException {
         configure("new", "");
-        cluster.at("new", "ca", "restore", "--without-tokens", backup.toString())
-                .succeeds();
+        assertThat(cluster.at("new", "ca", "restore", backup.toString()).succeeds().err()).contains("--with-tokens");
         assertThat(IssuerDirectory.in(state("new")).tokens()).isEmpty();
+
+        restore("new").succeeds();
+        assertThat(IssuerDirectory.in(state("new")).tokens()).hasSize(1);
+    }
+
+    @Test
+    void aBackupReplacesOnlyOneOfTheSameIssuer() throws IOException {
+        cluster.at("issuer", "ca", "backup", backup.toString()).succeeds();
+        String text = Files.readString(backup);
+        init("other");
+        cluster.at("other", "ca", "backup", backup.toString()).fails("not a readable backup of this issuer");
+        cluster.at("other", "ca", "backup", cluster.config("other").toString()).fails("not a readable backup");
+        assertThat(backup).hasContent(text);
+    }
+
+    @Test
+    void restoresIntoAnotherDirectory() {
+        cluster.at("new", "ca", "restore", backup.toString(), "--set", "banyan.state-directory=" + state("new")).fails("--directory");
+        TokenCluster.run("ca", "restore", backup.toString(), "--directory", cluster.directory("new").toString()).succeeds();
+        assertThat(cluster.settings("new").config().getConfig("banyan").root().unwrapped().toString())
+                .contains(state("new").toString())
+                .doesNotContain(cluster.directory("issuer").toString());
+    }
+
+    @Test
+    void savesTheSettingsThatItDoesNotApplyAndNamesAMissingAddress() throws IOException {
+        configure("new", "banyan { name = issuer, link.host = \"192.0.2.7\" }");
+        assertThat(restore("new").succeeds().err()).contains("node.conf.from-backup", "192.0.2.7", "init --address");
+        assertThat(cluster.directory("new").resolve("node.conf.from-backup")).content().contains("require-signature");
     }
 
     @Test
@@ -172,6 +200,7 @@ class IssuerBackupTest {
                 "banyan { name = old, security { certificate = \"DIR/certificate.pem\", key = \"DIR/key.pem\", trusted = \"DIR/trusted.pem\" } }"
                         .replace("DIR", ca + "/old"));
         cluster.at("old", "ca", "adopt", "--directory", ca).succeeds();
+        Files.delete(backup);
         cluster.at("old", "ca", "backup", backup.toString()).succeeds();
         String key = Files.readString(Path.of(ca, "old/key.pem"));
         RecursiveDelete.delete(Path.of(ca));
@@ -190,6 +219,7 @@ class IssuerBackupTest {
             live.join(live.token(), "stolen").succeeds();
             OverlayNode web = live.embed("web");
             web.join("main").toCompletableFuture().join();
+            Files.delete(backup);
             live.at("issuer", "ca", "backup", backup.toString()).succeeds();
             live.at("issuer", "ca", "restore", backup.toString()).fails("stop it first");
             live.at("issuer", "revoke", "stolen").succeeds();
