@@ -67,7 +67,6 @@ record NodeHealth(String status, Map<String, Object> details) {
             details.put(
                     REASON, view.obstacle().orElse(view.detail().isEmpty() ? "the node is " + state : view.detail()));
         } else if (groups.isEmpty()) {
-            // An edge node reports itself as a member without contacting a seed, until it joins a group.
             details.put(REASON, "the node is in no group");
             return new NodeHealth("UNKNOWN", details);
         } else if (groups.containsValue(DETACHED)) {

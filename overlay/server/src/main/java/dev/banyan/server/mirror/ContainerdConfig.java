@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
@@ -50,8 +50,8 @@ record ContainerdConfig(boolean hasCri, String configPath) {
         return Toml.parse(file, Toml.text(file).orElse(""));
     }
 
-    private static SortedSet<Path> matching(Path pattern) throws IOException {
-        SortedSet<Path> files = new TreeSet<>();
+    private static NavigableSet<Path> matching(Path pattern) throws IOException {
+        NavigableSet<Path> files = new TreeSet<>();
         Path directory = pattern.getParent();
         if (directory != null && Files.isDirectory(directory)) {
             try (DirectoryStream<Path> found =

@@ -24,7 +24,11 @@ public final class RuntimeSurvey {
         UNKNOWN
     }
 
-    /** @param text one line with the next step; for {@link Kind#USES}, the runtime */
+    /**
+     * One result of the survey.
+     *
+     * @param text one line with the next step; for {@link Kind#USES}, the runtime
+     */
     public record Observation(Kind kind, String text) {}
 
     private interface Part {

@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
@@ -18,10 +19,12 @@ import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -143,6 +146,24 @@ class PodPreparationTest {
         Files.writeString(pod("m1").operatorToken(), "manual");
         assertThat(prepare("m1")).isEmpty();
         assertThat(tokenFile("m1")).hasContent("manual");
+    }
+
+    @Test
+    void aSecretOfFormat1IsReadAndANewerOneIsRefused() throws IOException {
+        prepare(ISSUER);
+        JoinToken token = token("m1");
+        ObjectNode secret = JsonNodeFactory.instance.objectNode();
+        ObjectNode data = secret.putObject("data")
+                .put("format", "MQ==")
+                .put("ca", "YWJjZA==")
+                .put("token", Base64.getEncoder().encodeToString(token.text().getBytes(StandardCharsets.UTF_8)));
+        objects.put("/api/v1/namespaces/ns/secrets/stored", secret);
+
+        assertThat(JoinSecret.read(api, "ns", "stored").ca()).contains("abcd");
+        assertThat(JoinSecret.read(api, "ns", "stored").token()).contains(token);
+
+        data.put("format", "Mg==");
+        assertThatThrownBy(() -> JoinSecret.read(api, "ns", "stored")).hasMessageContaining("newer format");
     }
 
     private Pod pod(String name) throws IOException {
