@@ -1,19 +1,20 @@
 package dev.banyan.dist.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.AfterAll;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.BeforeAll;
-import java.util.regex.Pattern;
+
 import java.io.IOException;
-import org.junit.jupiter.api.Test;
+import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -37,7 +38,9 @@ class ContainerRuntimesTest {
         first = lab.boot("first", "runtimes");
         second = lab.boot("second", "runtimes");
         both = List.of(first, second);
-        first.write("registry.yml", "{version: 0.1, log: {level: error}, storage: {filesystem: {rootdirectory: /data/r}}, http: {addr: ':5443'}}");
+        first.write(
+                "registry.yml",
+                "{version: 0.1, log: {level: error}, storage: {filesystem: {rootdirectory: /data/r}}, http: {addr: ':5443'}}");
         startDaemon(first, "registry", "docker-registry serve registry.yml");
         for (Machine machine : both) {
             configureCompanyMirror(machine);
@@ -46,7 +49,8 @@ class ContainerRuntimesTest {
         first.awaitSuccess("[[ $(banyan tree --json | grep -o '\"attached\":true' | wc -l) == 2 ]]");
         diagnosisBefore = second.attempt("banyan doctor").text();
         for (Machine machine : both) {
-            Matcher file = PRINTED_FILE.matcher(machine.run("banyan mirror setup docker && banyan mirror setup podman"));
+            Matcher file =
+                    PRINTED_FILE.matcher(machine.run("banyan mirror setup docker && banyan mirror setup podman"));
             while (file.find()) {
                 machine.write(file.group(1), file.group(2));
             }
@@ -73,15 +77,19 @@ class ContainerRuntimesTest {
 
     private static void startNode(Machine machine) {
         machine.run("dpkg -i /packages/banyan_*_all.deb");
-        machine.run(machine.equals(first)
-                ? "banyan init --name first  --address 10.29.0.1"
-                : "banyan join --name second --address 10.29.0.2 $(</share/token)");
+        machine.run(
+                machine.equals(first)
+                        ? "banyan init --name first  --address 10.29.0.1"
+                        : "banyan join --name second --address 10.29.0.2 $(</share/token)");
         machine.write("more.conf", """
                 banyan.mirror { port = 5000, ports { "5001" = "docker.io=http://%s" } }
                 banyan.deploy.from = [first]
                 """.formatted(COMPANY));
         machine.run("cat more.conf >>/etc/banyan/node.conf");
-        startDaemon(machine, "node", "setpriv --reuid banyan --regid banyan --clear-groups env -C / banyan node --config /etc/banyan/node.conf");
+        startDaemon(
+                machine,
+                "node",
+                "setpriv --reuid banyan --regid banyan --clear-groups env -C / banyan node --config /etc/banyan/node.conf");
         machine.awaitSuccess("banyan members || { cat node.log; false; }");
         if (machine.equals(first)) {
             machine.run("banyan token create -q >/share/token");
@@ -94,7 +102,8 @@ class ContainerRuntimesTest {
 
     /** Creates an image with one random layer on the first machine, and returns its ID. */
     private static String build(String runtime, String name) {
-        first.run("head -c %d /dev/urandom >data && tar cf layer.tar data && %s import layer.tar %s".formatted(LAYER_BYTES, runtime, name));
+        first.run("head -c %d /dev/urandom >data && tar cf layer.tar data && %s import layer.tar %s"
+                .formatted(LAYER_BYTES, runtime, name));
         return id(first, runtime, name);
     }
 
@@ -106,7 +115,8 @@ class ContainerRuntimesTest {
     }
 
     private static String id(Machine machine, String runtime, String name) {
-        return machine.run(runtime + " image inspect --format '{{.Id}}' " + name + " 2>/dev/null").replace("sha256:", "");
+        return machine.run(runtime + " image inspect --format '{{.Id}}' " + name + " 2>/dev/null")
+                .replace("sha256:", "");
     }
 
     private static String pull(Machine machine, String runtime, String name) {
@@ -125,9 +135,11 @@ class ContainerRuntimesTest {
     void twoMachinesPullOneCopy(String runtime) {
         String id = publish("shared/" + runtime + ":1");
         for (Machine machine : both) {
-            assertThat(pull(machine, runtime, "docker.io/shared/" + runtime + ":1")).isEqualTo(id);
+            assertThat(pull(machine, runtime, "docker.io/shared/" + runtime + ":1"))
+                    .isEqualTo(id);
         }
-        String sent = first.run("grep 'GET /v2/shared/" + runtime + "/' registry.log | awk '{ sum += $10 } END { print sum }'");
+        String sent = first.run(
+                "grep 'GET /v2/shared/" + runtime + "/' registry.log | awk '{ sum += $10 } END { print sum }'");
         assertThat(Long.parseLong(sent)).isBetween(LAYER_BYTES, LAYER_BYTES * 101 / 100);
     }
 
@@ -151,7 +163,8 @@ class ContainerRuntimesTest {
         moveDockersMirror(5001, 5000);
         try {
             assertThat(pull(second, "docker", name)).isEqualTo(hub);
-            assertThat(pull(second, "docker", "localhost:5000/" + name.replace("library/", ""))).isEqualTo(pushed);
+            assertThat(pull(second, "docker", "localhost:5000/" + name.replace("library/", "")))
+                    .isEqualTo(pushed);
         } finally {
             moveDockersMirror(5000, 5001);
         }
@@ -170,7 +183,8 @@ class ContainerRuntimesTest {
         first.run("kill -KILL $(<registry.pid)");
         try {
             first.awaitSuccess("! curl -s " + COMPANY);
-            assertThat(pull(second, runtime, "docker.io/outage/" + runtime + ":1")).isEqualTo(id);
+            assertThat(pull(second, runtime, "docker.io/outage/" + runtime + ":1"))
+                    .isEqualTo(id);
         } finally {
             startDaemon(first, "registry", "docker-registry serve registry.yml");
             first.awaitSuccess("curl -s " + COMPANY);

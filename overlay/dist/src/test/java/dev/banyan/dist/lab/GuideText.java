@@ -1,9 +1,10 @@
 package dev.banyan.dist.lab;
 
-import java.util.regex.Pattern;
 import dev.banyan.overlay.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.regex.Pattern;
+
 /** Takes commands and files from the manual, so that the tests run what it says. */
 final class GuideText {
     private GuideText() {}

@@ -1,13 +1,15 @@
 package dev.banyan.dist.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.ArrayList;
+
 import dev.banyan.overlay.Repository;
-import java.nio.file.Path;
 import dev.banyan.overlay.status.BuildVersion;
-import java.nio.charset.StandardCharsets;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+
 /** Three kubelets in three zones, each with its own containerd, and two registries with a private CA. The first machine runs the control plane. */
 final class KubernetesCluster {
     static final String REGISTRY = "registry.example.com";
@@ -51,7 +53,9 @@ final class KubernetesCluster {
 
     /** Runs a script in the checkout, which copies files to {@code $SHARE}. */
     void share(String script) throws IOException {
-        ProcessBuilder builder = new ProcessBuilder("bash", "-euo", "pipefail", "-c", script).directory(Repository.ROOT.toFile()).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder("bash", "-euo", "pipefail", "-c", script)
+                .directory(Repository.ROOT.toFile())
+                .redirectErrorStream(true);
         builder.environment().put("SHARE", lab.share.toString());
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -65,7 +69,8 @@ final class KubernetesCluster {
 
     /** Pushes an image whose one layer contains busybox and the output of a command. Returns the size of that layer in bytes. */
     long push(String image, String data) {
-        return Long.parseLong(control.run("""
+        return Long.parseLong(
+                control.run("""
                 set -eo pipefail; cd "$(mktemp -d)"; cp /bin/busybox .; { %s; } >data
                 tar c . | podman import -q -c 'ENTRYPOINT ["/busybox","sleep","1000000"]' - %s >/dev/null
                 podman push -q --creds lab:secret %2$s
@@ -99,7 +104,8 @@ final class KubernetesCluster {
     /** The sum of the edge nodes' metrics whose lines match a regular expression. */
     long metric(String pattern) {
         return workers.stream()
-                .flatMap(worker -> worker.run("curl -fsS " + worker.address + ":7380/metrics").lines())
+                .flatMap(worker -> worker.run("curl -fsS " + worker.address + ":7380/metrics")
+                        .lines())
                 .filter(line -> line.matches(pattern + ".*"))
                 .mapToLong(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' '))))
                 .sum();
@@ -107,11 +113,15 @@ final class KubernetesCluster {
 
     /** The logs of all current containers in the namespace {@code banyan}. */
     String logs() {
-        return control.attempt("kubectl -n banyan logs -l controller-revision-hash --all-containers --prefix --tail -1 --ignore-errors").text();
+        return control.attempt(
+                        "kubectl -n banyan logs -l controller-revision-hash --all-containers --prefix --tail -1 --ignore-errors")
+                .text();
     }
 
     /** The state of the cluster, for the report of a failure. */
     String describe() {
-        return control.attempt("kubectl get pods -A -o wide; kubectl get events -A --field-selector type=Warning").text() + logs();
+        return control.attempt("kubectl get pods -A -o wide; kubectl get events -A --field-selector type=Warning")
+                        .text()
+                + logs();
     }
 }

@@ -1,30 +1,29 @@
 package dev.banyan.dist.lab;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import java.util.List;
-import java.time.Duration;
-import dev.banyan.overlay.Repository;
-import java.nio.file.Files;
-import org.junit.jupiter.api.io.TempDir;
-import dev.banyan.overlay.status.BuildVersion;
-import org.junit.jupiter.api.Tag;
-import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.AfterAll;
-import java.io.IOException;
 import static dev.banyan.dist.lab.KubernetesCluster.PRIVATE_REGISTRY;
 import static dev.banyan.dist.lab.KubernetesCluster.REGISTRY;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.regex.MatchResult;
+import dev.banyan.overlay.Repository;
+import dev.banyan.overlay.status.BuildVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The life of an installation on three real kubelets. Each test continues from the state that the previous one has left. */
 @Tag("kubernetes")
@@ -41,7 +40,8 @@ class KubernetesTest {
     private static int images;
 
     @RegisterExtension
-    final AfterTestExecutionCallback report = context -> context.getExecutionException().ifPresent(failure -> System.out.println(failure + "\n" + cluster.describe()));
+    final AfterTestExecutionCallback report = context -> context.getExecutionException()
+            .ifPresent(failure -> System.out.println(failure + "\n" + cluster.describe()));
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
@@ -65,12 +65,18 @@ class KubernetesTest {
         assertOneCluster(3);
         assertThat(cluster.logs()).doesNotContain("banyan init", "MaxDirectMemorySize", "banyan1.");
         for (String account : List.of("banyan", "banyan-core")) {
-            assertThat(List.of("list secrets", "create secrets", "get secret/other", "get secret/banyan-edge-join -n default")).noneMatch(action -> may(account, action));
+            assertThat(List.of(
+                            "list secrets",
+                            "create secrets",
+                            "get secret/other",
+                            "get secret/banyan-edge-join -n default"))
+                    .noneMatch(action -> may(account, action));
         }
         assertThat(may("banyan", "get secret/banyan-edge-join")).isTrue();
         assertThat(may("banyan", "get secret/banyan-core-join")).isFalse();
         assertThat(may("banyan", "update secret/banyan-edge-join")).isFalse();
-        assertThat(cluster.kubectl("get pdb banyan-core -o jsonpath={.status.disruptionsAllowed}")).isEqualTo("1");
+        assertThat(cluster.kubectl("get pdb banyan-core -o jsonpath={.status.disruptionsAllowed}"))
+                .isEqualTo("1");
     }
 
     @Test
@@ -85,7 +91,8 @@ class KubernetesTest {
         long second = cluster.sentBytes("shop") - first;
         long saved = cluster.metric("banyan_transfer_saved_bytes_total.*patch");
 
-        System.out.printf("layer: %d bytes; from the registry: %d and %d; saved by patches: %d%n", size, first, second, saved);
+        System.out.printf(
+                "layer: %d bytes; from the registry: %d and %d; saved by patches: %d%n", size, first, second, saved);
         assertThat(List.of(first, second)).allSatisfy(sent -> assertThat(sent).isBetween(size, size * 11 / 10));
         assertThat(saved).as("on the two machines that do not download").isGreaterThan(2 * size * 9 / 10);
         cluster.kubectl("exec ds/banyan-edge -- banyan doctor");
@@ -96,15 +103,20 @@ class KubernetesTest {
     void aNeighboursPrivateImageNeedsThePullSecret() {
         String repository = PRIVATE_REGISTRY + "/payroll";
         long size = cluster.push(repository + ":1", "head -c 5M /dev/urandom");
-        control.run("kubectl create secret docker-registry pull --docker-username lab --docker-password secret --docker-server " + PRIVATE_REGISTRY);
+        control.run(
+                "kubectl create secret docker-registry pull --docker-username lab --docker-password secret --docker-server "
+                        + PRIVATE_REGISTRY);
         runPod("entitled", "worker-1", repository + ":1", true);
         String byDigest = control.run("kubectl get pod entitled -o jsonpath={.status.containerStatuses[0].imageID}");
 
         runPod("by-tag", "worker-2", repository + ":1", false);
         runPod("by-digest", "worker-2", byDigest, false);
         String layer = control.run("basename $(dirname $(find /data/registry-5443 -name data -size " + size + "c))");
-        assertThat(cluster.workers).allSatisfy(worker -> assertThat(worker.run(
-                "curl -s -o /dev/null -w '%{http_code}' '127.0.0.1:5000/v2/payroll/blobs/sha256:" + layer + "?ns=" + PRIVATE_REGISTRY + "'")).isEqualTo("401"));
+        assertThat(cluster.workers)
+                .allSatisfy(worker -> assertThat(worker.run(
+                                "curl -s -o /dev/null -w '%{http_code}' '127.0.0.1:5000/v2/payroll/blobs/sha256:"
+                                        + layer + "?ns=" + PRIVATE_REGISTRY + "'"))
+                        .isEqualTo("401"));
         control.run("kubectl delete pod by-tag by-digest");
 
         runPod("neighbour", "worker-2", repository + ":1", true);
@@ -116,15 +128,19 @@ class KubernetesTest {
     void rollingRestartsOfTheCoreDisturbNeitherPullsNorTopics() {
         List<String> subscribers = List.of("worker-2", "worker-3");
         for (String machine : subscribers) {
-            cluster.kubectl("exec " + edgePod(machine) + " -- banyan subscribe ticks >" + machine + " 2>" + machine + ".err &");
+            cluster.kubectl(
+                    "exec " + edgePod(machine) + " -- banyan subscribe ticks >" + machine + " 2>" + machine + ".err &");
         }
         cluster.kubectl("exec " + edgePod("worker-1") + " -- banyan publish --min-members 2 --timeout 3m ticks 0");
-        control.run("{ for i in $(seq 100000); do [ ! -e stop ] || break; echo $i; sleep 0.1; done | tee published | kubectl -n banyan exec -i "
-                + edgePod("worker-1") + " -- banyan publish ticks; echo $? >published.exit; } >published.log 2>&1 &");
+        control.run(
+                "{ for i in $(seq 100000); do [ ! -e stop ] || break; echo $i; sleep 0.1; done | tee published | kubectl -n banyan exec -i "
+                        + edgePod("worker-1")
+                        + " -- banyan publish ticks; echo $? >published.exit; } >published.log 2>&1 &");
 
         for (int round = 0; round < 3; round++) {
             cluster.kubectl("rollout restart statefulset/banyan-core");
-            CompletableFuture<String> rollout = CompletableFuture.supplyAsync(() -> cluster.kubectl("rollout status statefulset/banyan-core --timeout 10m"));
+            CompletableFuture<String> rollout = CompletableFuture.supplyAsync(
+                    () -> cluster.kubectl("rollout status statefulset/banyan-core --timeout 10m"));
             while (!rollout.isDone()) {
                 pullNewImage();
             }
@@ -135,9 +151,13 @@ class KubernetesTest {
 
         control.run("touch stop");
         control.awaitSuccess("test -s published.exit");
-        assertThat(control.run("cat published.exit")).as(control.run("cat published.log")).isEqualTo("0");
-        subscribers.forEach(machine -> control.awaitSuccess("cat " + machine + ".err; { echo 0; cat published; } | cmp - " + machine));
-        assertThat(control.run("kubectl get events --field-selector reason=Failed")).doesNotContain("pod/fresh");
+        assertThat(control.run("cat published.exit"))
+                .as(control.run("cat published.log"))
+                .isEqualTo("0");
+        subscribers.forEach(machine ->
+                control.awaitSuccess("cat " + machine + ".err; { echo 0; cat published; } | cmp - " + machine));
+        assertThat(control.run("kubectl get events --field-selector reason=Failed"))
+                .doesNotContain("pod/fresh");
         System.out.printf("%s messages and %d images during the restarts%n", control.run("wc -l <published"), images);
     }
 
@@ -172,7 +192,8 @@ class KubernetesTest {
 
         assertHostsUntouched();
         cluster.workers.forEach(worker -> worker.run("test ! -e /var/lib/banyan/state/content"));
-        control.awaitSuccess("! kubectl get all,secrets,serviceaccounts,roles,rolebindings,clusterroles,pdb -A -o name | grep banyan");
+        control.awaitSuccess(
+                "! kubectl get all,secrets,serviceaccounts,roles,rolebindings,clusterroles,pdb -A -o name | grep banyan");
         assertThat(pullNewImage()).isGreaterThan(2.9);
     }
 
@@ -191,7 +212,8 @@ class KubernetesTest {
     @Order(9)
     void anUpgradeOfTheReleasedChartKeepsTheClusterAndLeavesTheHostsAlone() throws IOException {
         removeEverything();
-        cluster.share("git archive --prefix former/ 6bb74226 conf/kubernetes/chart | tar x -C \"$SHARE\"; cp -rL '" + System.getProperty("banyan.former") + "/6bb74226/lib' \"$SHARE/former\"");
+        cluster.share("git archive --prefix former/ 6bb74226 conf/kubernetes/chart | tar x -C \"$SHARE\"; cp -rL '"
+                + System.getProperty("banyan.former") + "/6bb74226/lib' \"$SHARE/former\"");
         control.run("""
                 podman build --network host --pull=never -t %1$s/banyan:former -f - /share/former <<END && podman push -q %1$s/banyan:former
                 FROM %1$s/banyan:%2$s
@@ -199,15 +221,19 @@ class KubernetesTest {
                 COPY lib /opt/banyan-%2$s/lib
                 END
                 """.formatted(REGISTRY, BuildVersion.get()));
-        control.run("helm install banyan /share/former/conf/kubernetes/chart -n banyan --create-namespace --set core.replicas=2,image.tag=former,image.repository=" + REGISTRY + "/banyan >notes");
+        control.run(
+                "helm install banyan /share/former/conf/kubernetes/chart -n banyan --create-namespace --set core.replicas=2,image.tag=former,image.repository="
+                        + REGISTRY + "/banyan >notes");
         control.awaitSuccess("kubectl -n banyan get pod banyan-core-0");
         control.run("grep '^  ' notes | bash -e");
         cluster.kubectl("delete pods --field-selector metadata.name!=banyan-core-0 --now");
         awaitOneCluster(2);
-        String identities = "cat /var/lib/banyan/state/identity/certificate.pem; kubectl -n banyan exec banyan-core-0 -c banyan -- ls /var/lib/banyan/state/issuer/tokens";
+        String identities =
+                "cat /var/lib/banyan/state/identity/certificate.pem; kubectl -n banyan exec banyan-core-0 -c banyan -- ls /var/lib/banyan/state/issuer/tokens";
         String before = control.run(identities);
 
-        control.run("helm upgrade banyan conf/kubernetes/chart -n banyan --reuse-values --set image.tag= --wait --timeout 10m");
+        control.run(
+                "helm upgrade banyan conf/kubernetes/chart -n banyan --reuse-values --set image.tag= --wait --timeout 10m");
 
         awaitOneCluster(2);
         assertThat(control.run(identities)).isEqualTo(before);
@@ -224,14 +250,20 @@ class KubernetesTest {
         cluster.kubectl("rollout restart statefulset/banyan-seed");
         cluster.kubectl("rollout status statefulset/banyan-seed --timeout 10m");
 
-        assertThat(cluster.kubectl("exec ds/banyan -- banyan members")).contains("banyan-seed-0", "banyan-seed-1", "banyan-seed-2");
+        assertThat(cluster.kubectl("exec ds/banyan -- banyan members"))
+                .contains("banyan-seed-0", "banyan-seed-1", "banyan-seed-2");
         assertThat(cluster.logs()).doesNotContain("another partition");
     }
 
     /** The code block of the guide that contains a text. */
     private static String guide(String text) throws IOException {
-        return Pattern.compile("(?s)```\\w*\n(.*?)```").matcher(Files.readString(Repository.ROOT.resolve("overlay/docs/guides/kubernetes.md")))
-                .results().map(block -> block.group(1).strip()).filter(block -> block.contains(text)).findFirst().orElseThrow();
+        return Pattern.compile("(?s)```\\w*\n(.*?)```")
+                .matcher(Files.readString(Repository.ROOT.resolve("overlay/docs/guides/kubernetes.md")))
+                .results()
+                .map(block -> block.group(1).strip())
+                .filter(block -> block.contains(text))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String install() throws IOException {
@@ -239,16 +271,21 @@ class KubernetesTest {
     }
 
     private static void removeEverything() {
-        control.run("helm uninstall banyan -n banyan --no-hooks --ignore-not-found && kubectl delete namespace banyan --ignore-not-found");
+        control.run(
+                "helm uninstall banyan -n banyan --no-hooks --ignore-not-found && kubectl delete namespace banyan --ignore-not-found");
         cluster.workers.forEach(worker -> worker.run("rm -rf /var/lib/banyan"));
     }
 
     private static boolean may(String account, String action) {
-        return control.attempt("kubectl -n banyan auth can-i --as system:serviceaccount:banyan:" + account + " " + action).exitCode() == 0;
+        return control.attempt("kubectl -n banyan auth can-i --as system:serviceaccount:banyan:" + account + " "
+                                + action)
+                        .exitCode()
+                == 0;
     }
 
     private static String edgePod(String machine) {
-        return cluster.kubectl("get pod -o name -l app.kubernetes.io/component=edge --field-selector spec.nodeName=" + machine);
+        return cluster.kubectl(
+                "get pod -o name -l app.kubernetes.io/component=edge --field-selector spec.nodeName=" + machine);
     }
 
     private static String members() {
@@ -256,8 +293,11 @@ class KubernetesTest {
     }
 
     private static void assertOneCluster(int cores) {
-        assertThat(cluster.kubectl("get pods --no-headers").lines()).hasSize(cores + 3).allMatch(pod -> pod.matches(".* 1/1 +Running +0 .*"));
-        assertThat(members().lines().filter(line -> line.matches("(worker|banyan-core)-\\d .*"))).hasSize(cores + 3);
+        assertThat(cluster.kubectl("get pods --no-headers").lines())
+                .hasSize(cores + 3)
+                .allMatch(pod -> pod.matches(".* 1/1 +Running +0 .*"));
+        assertThat(members().lines().filter(line -> line.matches("(worker|banyan-core)-\\d .*")))
+                .hasSize(cores + 3);
     }
 
     private static void awaitOneCluster(int cores) {
@@ -265,7 +305,8 @@ class KubernetesTest {
     }
 
     private static void assertHostsUntouched() {
-        assertThat(cluster.workers).allSatisfy(worker -> assertThat(worker.run(HOST_FILES)).isEqualTo(hostFiles));
+        assertThat(cluster.workers)
+                .allSatisfy(worker -> assertThat(worker.run(HOST_FILES)).isEqualTo(hostFiles));
     }
 
     /** Runs a new image on all machines, and returns how many copies the registry has sent. */
@@ -278,8 +319,9 @@ class KubernetesTest {
 
     /** Waits until the pod runs or, without the pull secret, until its pull has failed. */
     private static void runPod(String name, String machine, String image, boolean hasSecret) {
-        control.run("kubectl run %s --image %s --overrides '{\"spec\": {\"nodeName\": \"%s\", \"imagePullSecrets\": [%s]}}'"
-                .formatted(name, image, machine, hasSecret ? "{\"name\": \"pull\"}" : ""));
+        control.run(
+                "kubectl run %s --image %s --overrides '{\"spec\": {\"nodeName\": \"%s\", \"imagePullSecrets\": [%s]}}'"
+                        .formatted(name, image, machine, hasSecret ? "{\"name\": \"pull\"}" : ""));
         control.awaitSuccess("kubectl get pod " + name + " | grep " + (hasSecret ? "Running" : "ImagePull"));
     }
 }

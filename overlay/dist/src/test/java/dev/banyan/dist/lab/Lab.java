@@ -33,8 +33,11 @@ final class Lab implements AutoCloseable {
         this.directory = directory;
         share = Files.createDirectories(directory.resolve("share"));
         Files.setAttribute(share, "unix:mode", 01777);
-        network = new ProcessBuilder("unshare", "--net", "sh", "-ec", "ip link add lab up type bridge; echo; exec cat").start();
-        assertThat(network.getInputStream().read()).as("a network namespace, which needs root").isEqualTo('\n');
+        network = new ProcessBuilder("unshare", "--net", "sh", "-ec", "ip link add lab up type bridge; echo; exec cat")
+                .start();
+        assertThat(network.getInputStream().read())
+                .as("a network namespace, which needs root")
+                .isEqualTo('\n');
     }
 
     /**
@@ -51,11 +54,17 @@ final class Lab implements AutoCloseable {
     }
 
     ProcessBuilder script(String... arguments) {
-        ProcessBuilder builder = new ProcessBuilder("nsenter", "--net", "--target", Long.toString(network.pid()), SCRIPTS.resolve("machine").toString());
+        ProcessBuilder builder = new ProcessBuilder(
+                "nsenter",
+                "--net",
+                "--target",
+                Long.toString(network.pid()),
+                SCRIPTS.resolve("machine").toString());
         builder.command().addAll(List.of(arguments));
         builder.environment().put("LAB", directory.toString());
         builder.environment().put("ROOTS", ROOTS.toString());
-        builder.environment().put("PACKAGES", Repository.ROOT.resolve("target/packages").toString());
+        builder.environment()
+                .put("PACKAGES", Repository.ROOT.resolve("target/packages").toString());
         return builder;
     }
 
@@ -67,7 +76,14 @@ final class Lab implements AutoCloseable {
         network.destroyForcibly().onExit().join();
         // JUnit would log a warning for each absolute symbolic link on the disks.
         for (Machine machine : machines) {
-            new ProcessBuilder("rm", "-rf", "--one-file-system", directory.resolve(machine.name).toString()).start().onExit().join();
+            new ProcessBuilder(
+                            "rm",
+                            "-rf",
+                            "--one-file-system",
+                            directory.resolve(machine.name).toString())
+                    .start()
+                    .onExit()
+                    .join();
         }
     }
 }

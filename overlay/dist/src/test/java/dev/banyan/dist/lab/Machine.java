@@ -36,7 +36,9 @@ final class Machine {
     /** Starts the machine with the disk that it had. Returns when it accepts commands, and systemd has finished the boot. */
     void powerOn() throws IOException {
         Path log = lab.directory.resolve(name + ".log");
-        holder = lab.script("start", name, root, address).redirectError(log.toFile()).start();
+        holder = lab.script("start", name, root, address)
+                .redirectError(log.toFile())
+                .start();
         String pid = holder.inputReader(UTF_8).readLine();
         assertThat(pid).as("the start of %s: %s", name, Files.readString(log)).isNotNull();
         init = ProcessHandle.of(Long.parseLong(pid)).orElseThrow();
@@ -62,7 +64,9 @@ final class Machine {
     /** Runs a command that must succeed, and returns its output without surrounding white space. */
     String run(String command) {
         Result result = attempt(command);
-        assertThat(result.exitCode()).as("%s# %s%n%s", name, command, result.text()).isZero();
+        assertThat(result.exitCode())
+                .as("%s# %s%n%s", name, command, result.text())
+                .isZero();
         return result.text().strip();
     }
 
@@ -74,7 +78,10 @@ final class Machine {
                     .redirectErrorStream(true)
                     .redirectOutput(output.toFile())
                     .start();
-            int exitCode = process.onExit().thenApply(Process::exitValue).completeOnTimeout(-1, RUN.toSeconds(), TimeUnit.SECONDS).join();
+            int exitCode = process.onExit()
+                    .thenApply(Process::exitValue)
+                    .completeOnTimeout(-1, RUN.toSeconds(), TimeUnit.SECONDS)
+                    .join();
             return new Result(exitCode, new String(Files.readAllBytes(output), UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -88,6 +95,7 @@ final class Machine {
 
     /** Writes a text file of up to 64 KiB, and creates its directories. */
     void write(String path, String text) {
-        run("mkdir -p \"$(dirname '%s')\" && base64 -d >'%1$s' <<<'%s'".formatted(path, Base64.getEncoder().encodeToString(text.getBytes(UTF_8))));
+        run("mkdir -p \"$(dirname '%s')\" && base64 -d >'%1$s' <<<'%s'"
+                .formatted(path, Base64.getEncoder().encodeToString(text.getBytes(UTF_8))));
     }
 }

@@ -1,15 +1,16 @@
 package dev.banyan.dist.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.nio.file.Path;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
-import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
+
 import dev.banyan.overlay.status.BuildVersion;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class SystemdInstallationTest {
     private static final String HEALTH = "curl -fsS http://127.0.0.1:7370/health";
-    private static final String EDIT = "echo 'banyan.name = first' >>/etc/banyan/node.conf; echo '# edited' >>/etc/banyan/wan.conf";
+    private static final String EDIT =
+            "echo 'banyan.name = first' >>/etc/banyan/node.conf; echo '# edited' >>/etc/banyan/wan.conf";
 
     @TempDir
     Path directory;
@@ -27,7 +29,9 @@ class SystemdInstallationTest {
     @ValueSource(strings = {"00ab4d57", "6bb74226"})
     void anUpgradeFromAReleaseAsksNothing(String release) throws IOException {
         try (Lab lab = new Lab(directory)) {
-            Files.copy(Path.of(System.getProperty("banyan.former"), release, "banyan.deb"), lab.share.resolve("former.deb"));
+            Files.copy(
+                    Path.of(System.getProperty("banyan.former"), release, "banyan.deb"),
+                    lab.share.resolve("former.deb"));
             Machine machine = lab.boot("first", "systemd");
             machine.run("set -e; dpkg -i /share/former.deb; " + EDIT + "; systemctl enable --now banyan");
             machine.awaitSuccess(HEALTH);
@@ -39,7 +43,8 @@ class SystemdInstallationTest {
     void anUpgradeWithOtherDefaultsAsksNothing() throws IOException {
         try (Lab lab = new Lab(directory)) {
             Machine machine = lab.boot("first", "systemd");
-            machine.run("set -e; dpkg -i /packages/banyan_*_all.deb; " + EDIT + "; banyan init --address 10.29.0.1; systemctl enable --now banyan");
+            machine.run("set -e; dpkg -i /packages/banyan_*_all.deb; " + EDIT
+                    + "; banyan init --address 10.29.0.1; systemctl enable --now banyan");
             machine.run("""
                     set -e
                     dpkg-deb -R /packages/banyan_*_all.deb next
@@ -76,13 +81,16 @@ class SystemdInstallationTest {
             setUp(second, banyan + " join " + first.run(banyan + " token create -q 2>/dev/null"));
             first.run("head -c 20M /dev/urandom >/share/file; " + banyan + " send /share/file");
 
-            second.run("cmp /share/file /opt/*/data/received/file && systemctl stop banyan && ! systemctl is-failed banyan");
+            second.run(
+                    "cmp /share/file /opt/*/data/received/file && systemctl stop banyan && ! systemctl is-failed banyan");
         }
     }
 
     private static void setUp(Machine machine, String command) throws IOException {
         machine.write("/etc/systemd/system/banyan.service", GuideText.block("install", "[Service]"));
-        machine.run("set -e; useradd -r banyan; chown -R banyan: /opt/banyan-*; umask 077; " + command + "; systemctl enable --now banyan; " + HEALTH);
-        assertThat(machine.run("cd /; sudo -u banyan find /opt/banyan-* ! -readable -o -type d ! -writable")).isEmpty();
+        machine.run("set -e; useradd -r banyan; chown -R banyan: /opt/banyan-*; umask 077; " + command
+                + "; systemctl enable --now banyan; " + HEALTH);
+        assertThat(machine.run("cd /; sudo -u banyan find /opt/banyan-* ! -readable -o -type d ! -writable"))
+                .isEmpty();
     }
 }

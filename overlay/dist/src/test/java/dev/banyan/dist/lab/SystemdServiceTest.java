@@ -1,17 +1,18 @@
 package dev.banyan.dist.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.AfterAll;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Test;
-import java.io.IOException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The Debian package on two machines. They boot once, and each test starts from a fresh installation on which the first has run {@code init}. */
 @Tag("systemd")
@@ -39,7 +40,8 @@ class SystemdServiceTest {
         first = lab.boot("first", "systemd");
         web = lab.boot("web-1", "systemd");
         for (Machine machine : List.of(first, web)) {
-            assertThat(machine.run("apt-get install -y /packages/banyan_*_all.deb")).contains("class cache");
+            assertThat(machine.run("apt-get install -y /packages/banyan_*_all.deb"))
+                    .contains("class cache");
         }
     }
 
@@ -80,9 +82,12 @@ class SystemdServiceTest {
     void aHostWhoseSeedsAreDownReportsThatFinishesItsBootAndJoinsLater() throws IOException {
         join();
         first.run("systemctl stop banyan");
-        web.write("/etc/systemd/system/banyan.service.d/timeout.conf", "[Service]\nEnvironment=BANYAN_READY_TIMEOUT=5s\n");
+        web.write(
+                "/etc/systemd/system/banyan.service.d/timeout.conf",
+                "[Service]\nEnvironment=BANYAN_READY_TIMEOUT=5s\n");
         fails(web, "systemctl daemon-reload; systemctl enable banyan; systemctl start banyan");
-        assertThat(web.run("journalctl --sync; journalctl -u banyan -o cat | grep 'not ready after'")).contains("10.29.0.1");
+        assertThat(web.run("journalctl --sync; journalctl -u banyan -o cat | grep 'not ready after'"))
+                .contains("10.29.0.1");
 
         web.reboot();
         web.awaitSuccess("systemctl is-active banyan");
@@ -107,9 +112,16 @@ class SystemdServiceTest {
     @Test
     void doctorFindsADisabledServiceAndWrongOwners() {
         first.run("chown root /var/lib/banyan/state/issuer/ca.key; chmod 600 /etc/banyan/node.conf");
-        assertThat(fails(first, "banyan doctor")).contains("PROBLEM service", "PROBLEM ownership", "cannot read /etc/banyan/node.conf", "chown -R banyan: /var/lib/banyan/state");
+        assertThat(fails(first, "banyan doctor"))
+                .contains(
+                        "PROBLEM service",
+                        "PROBLEM ownership",
+                        "cannot read /etc/banyan/node.conf",
+                        "chown -R banyan: /var/lib/banyan/state");
 
-        first.run("chown -R banyan: /var/lib/banyan/state; chgrp banyan /etc/banyan/node.conf; chmod g+r /etc/banyan/node.conf; " + START);
+        first.run(
+                "chown -R banyan: /var/lib/banyan/state; chgrp banyan /etc/banyan/node.conf; chmod g+r /etc/banyan/node.conf; "
+                        + START);
         assertThat(first.run("sudo -u banyan banyan doctor")).contains("no problems found");
     }
 
@@ -120,7 +132,8 @@ class SystemdServiceTest {
         assertThat(fails(web, "banyan doctor")).contains("PROBLEM identity", "has another key", "banyan node reset");
 
         first.run("banyan token create -q >/share/token; systemctl stop banyan");
-        assertThat(fails(web, "banyan doctor --set banyan.join.token-file=/share/token")).contains("PROBLEM identity", "token is from another issuer");
+        assertThat(fails(web, "banyan doctor --set banyan.join.token-file=/share/token"))
+                .contains("PROBLEM identity", "token is from another issuer");
     }
 
     @Test
@@ -157,7 +170,8 @@ class SystemdServiceTest {
         web.reboot();
         web.run(HEALTH);
 
-        web.run("mkdir /run/systemd/system/shop.service.d; printf '[Service]\\nExecStartPre=false\\n' >/run/systemd/system/shop.service.d/broken.conf; systemctl daemon-reload");
+        web.run(
+                "mkdir /run/systemd/system/shop.service.d; printf '[Service]\\nExecStartPre=false\\n' >/run/systemd/system/shop.service.d/broken.conf; systemctl daemon-reload");
         assertThat(fails(first, deploy("v3", "exit 1"))).containsPattern("Job for shop.service failed.* \\| See ");
         assertThat(fails(web, "banyan doctor")).contains("PROBLEM deployment: shop");
     }

@@ -1,18 +1,16 @@
 package dev.banyan.dist.packages;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import dev.banyan.overlay.Repository;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +21,7 @@ class HelmChartTest {
     private static final Path CHART = Repository.ROOT.resolve("conf/kubernetes/chart");
     private static final String LEVEL = "pod-security.kubernetes.io/enforce";
     private static final String ZONE = "topology.kubernetes.io/zone";
-    
+
     @TempDir
     Path directory;
 
@@ -95,9 +93,12 @@ class HelmChartTest {
             assertThat(edge.volume("containerd").resolve("docker.io")).doesNotExist();
 
             // A machine that has joined needs no token, and an upgrade keeps the Secrets.
-            kubernetes
-                    .shell("helm upgrade banyan " + CHART + " --reuse-values").output();
-            assertThat(kubernetes.json("kubectl get -o json secret banyan-edge-join").at("/data/token").asText()).isNotEmpty();
+            kubernetes.shell("helm upgrade banyan " + CHART + " --reuse-values").output();
+            assertThat(kubernetes
+                            .json("kubectl get -o json secret banyan-edge-join")
+                            .at("/data/token")
+                            .asText())
+                    .isNotEmpty();
             Files.delete(edge.volume("pod").resolve("join-token"));
             edge.restart();
             edge.awaitReady();
@@ -125,20 +126,36 @@ class HelmChartTest {
         try (KubernetesSandbox kubernetes = new KubernetesSandbox(directory)) {
             String template = "helm template banyan " + CHART + " -f values.yaml";
             for (String role : List.of("core", "edge")) {
-                JsonNode pod = new YAMLMapper().readerFor(JsonNode.class)
-                        .<JsonNode>readValues(kubernetes.shell(template + " -s templates/" + role + ".yaml").output())
-                        .readAll().stream().map(manifest -> manifest.at("/spec/template")).filter(JsonNode::isObject).findFirst().orElseThrow();
+                JsonNode pod = new YAMLMapper()
+                                .readerFor(JsonNode.class)
+                                .<JsonNode>readValues(kubernetes
+                                        .shell(template + " -s templates/" + role + ".yaml")
+                                        .output())
+                                .readAll()
+                                .stream()
+                                .map(manifest -> manifest.at("/spec/template"))
+                                .filter(JsonNode::isObject)
+                                .findFirst()
+                                .orElseThrow();
 
                 assertThat(pod.at("/metadata/labels/team").textValue()).isEqualTo("7");
                 assertThat(pod.at("/spec/priorityClassName").asText()).isEqualTo("high");
                 assertThat(pod.at("/spec/affinity").has("podAntiAffinity")).isTrue();
                 assertThat(pod.at("/spec/nodeSelector").toString()).contains("pool", "amd64");
                 assertThat(pod.at("/spec/volumes").toString()).contains("extra", "company-cas", "trusted.pem");
-                assertThat(pod.at("/spec/containers/0/volumeMounts").findValuesAsText("name")).contains("extra", "trust").doesNotContain("api", "containerd");
+                assertThat(pod.at("/spec/containers/0/volumeMounts").findValuesAsText("name"))
+                        .contains("extra", "trust")
+                        .doesNotContain("api", "containerd");
                 assertThat(pod.at("/spec/containers/0/env").findValuesAsText("value"))
-                        .contains("UTC", "-Xmx300m", "http://proxy.example.com:3128", "a.example.com,10.0.0.0/8", "/var/run/banyan-trust");
+                        .contains(
+                                "UTC",
+                                "-Xmx300m",
+                                "http://proxy.example.com:3128",
+                                "a.example.com,10.0.0.0/8",
+                                "/var/run/banyan-trust");
             }
-            assertThat(kubernetes.shell(template + " --set trust.ca=ca.crt").text()).contains("--set-file trust.ca=FILE");
+            assertThat(kubernetes.shell(template + " --set trust.ca=ca.crt").text())
+                    .contains("--set-file trust.ca=FILE");
         }
     }
 }

@@ -297,7 +297,14 @@ final class KubernetesSandbox implements AutoCloseable {
 
         void runPreStop() throws IOException, InterruptedException {
             JsonNode container = spec.at("/containers/0");
-            run(container(container, container.at("/lifecycle/preStop/exec/command").valueStream().map(JsonNode::asText).toList())).output();
+            run(container(
+                            container,
+                            container
+                                    .at("/lifecycle/preStop/exec/command")
+                                    .valueStream()
+                                    .map(JsonNode::asText)
+                                    .toList()))
+                    .output();
         }
 
         Result exec(String script) throws IOException, InterruptedException {

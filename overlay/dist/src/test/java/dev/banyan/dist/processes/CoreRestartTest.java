@@ -1,42 +1,42 @@
 package dev.banyan.dist.processes;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.stream.IntStream;
-import java.time.Duration;
-import org.junit.jupiter.api.AfterEach;
-import java.nio.file.Path;
-import java.io.IOException;
-import java.util.HexFormat;
-import org.junit.jupiter.api.Test;
-import java.util.Optional;
-import dev.banyan.overlay.fetch.origin.WebServer;
-import java.util.ArrayList;
-import java.nio.file.Files;
-import org.junit.jupiter.api.BeforeEach;
-import java.util.Random;
-import java.util.concurrent.atomic.AtomicInteger;
-import org.junit.jupiter.api.Tag;
-import java.util.List;
-import dev.banyan.overlay.security.TestAuthority;
-import org.junit.jupiter.api.io.TempDir;
-import java.util.Map;
-import java.util.HashMap;
-import java.util.concurrent.TimeUnit;
-import dev.banyan.server.CommandProcess;
-import java.util.concurrent.CompletableFuture;
-import java.security.NoSuchAlgorithmException;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.security.TestAuthority;
+import dev.banyan.server.CommandProcess;
+import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Rolling restarts of three seeds as Kubernetes performs them: each returns with a new IP address, DNS lags behind, and the next one is stopped
@@ -130,12 +130,15 @@ class CoreRestartTest {
     }
 
     private static List<String> seeds(int port) {
-        return IntStream.range(0, 3).mapToObj(i -> "\"core-" + i + ":" + port + "\"").toList();
+        return IntStream.range(0, 3)
+                .mapToObj(i -> "\"core-" + i + ":" + port + "\"")
+                .toList();
     }
 
     private NodeProcess node(String name, String role, Optional<TestAuthority> authority) throws Exception {
         Path home = directory.resolve(name);
-        NodeProcess node = new NodeProcess(name, home, """
+        NodeProcess node = new NodeProcess(
+                name, home, """
                 banyan {
                   name = %1$s, %2$s
                   state-directory = "%3$s/state"
@@ -190,7 +193,8 @@ class CoreRestartTest {
     /** @param nameVanishes whether DNS caches the absence of the name, instead of its former address */
     private void restart(NodeProcess core, boolean keepState, boolean nameVanishes) throws Exception {
         Map<NodeProcess, Integer> earlier = new HashMap<>();
-        cores.forEach(node -> earlier.put(node, node.equals(core) ? 0 : node.output().length()));
+        cores.forEach(
+                node -> earlier.put(node, node.equals(core) ? 0 : node.output().length()));
         core.signal("TERM");
         core.exitCode();
         move(core);
@@ -210,7 +214,8 @@ class CoreRestartTest {
         awaitOk(core, "/health");
         assertThat(core.members()).as(core.output()).isEqualTo(3);
         assertThat(core.get("/v1/tree").path("nodes").size()).as(core.output()).isGreaterThan(1);
-        cores.forEach(node -> assertThat(node.output().substring(earlier.get(node))).doesNotContain(SPLIT));
+        cores.forEach(
+                node -> assertThat(node.output().substring(earlier.get(node))).doesNotContain(SPLIT));
     }
 
     private void awaitOk(NodeProcess node, String path) {
@@ -246,7 +251,8 @@ class CoreRestartTest {
             }
         });
         mirrorPorts.stream()
-                .map(port -> get("127.0.0.1:" + port + path + "?ns=" + registry.uri("/").getAuthority()))
+                .map(port -> get(
+                        "127.0.0.1:" + port + path + "?ns=" + registry.uri("/").getAuthority()))
                 .toList()
                 .forEach(response -> assertThat(response.join().body()).isEqualTo(layer));
         pulledCount.incrementAndGet();
@@ -254,7 +260,9 @@ class CoreRestartTest {
 
     private static String digest(byte[] content) {
         try {
-            return "sha256:" + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(content));
+            return "sha256:"
+                    + HexFormat.of()
+                            .formatHex(MessageDigest.getInstance("SHA-256").digest(content));
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException(e);
         }

@@ -1,16 +1,16 @@
 package dev.banyan.dist.processes;
 
-import java.util.Map;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.TreeMap;
-import java.util.List;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 
 /** Host names whose loopback addresses change like those of pods. Processes resolve them through a hosts file. */
 final class MovingHosts implements AutoCloseable {

@@ -125,7 +125,7 @@ class PodPreparationTest {
     void aMemberWaitsForAnEmptySecretOnlyWhileTheIssuerIsDown() throws IOException {
         prepare(ISSUER);
         objects.clear();
-        try (ServerSocket running = new ServerSocket(0, 1, InetAddress.getByName("127.0.0.1"))) {
+        try (ServerSocket running = new ServerSocket(0, 1, InetAddress.getAllByName("127.0.0.1")[0])) {
             enrol("b-core-1", issuer().at(List.of("127.0.0.1:" + running.getLocalPort())));
 
             assertThat(prepare("b-core-1")).isEmpty();
