@@ -100,6 +100,13 @@ final class ApacheTransport implements HttpTransport {
             this.route = route;
         }
 
+        /** An HTTPS proxy must neither receive the origin's client certificate nor be verified with its CAs. */
+        HttpUrl tlsPeer(String host, int port) {
+            return route.httpProxy()
+                    .filter(proxy -> proxy.bareHost().equalsIgnoreCase(host) && proxy.port() == port)
+                    .orElse(url);
+        }
+
         Optional<Socket> socksSocket() {
             return route.socksProxy().map(proxy -> new SocksSocket(proxy, url));
         }
@@ -131,7 +138,7 @@ final class ApacheTransport implements HttpTransport {
     private static PoolingHttpClientConnectionManager pool(OriginTrust trust, Supplier<Socket> sockets) {
         // The JDK's own check of host names rejects those with an underscore.
         TlsSocketStrategy tls = (socket, host, port, attachment, context) -> new DefaultClientTlsStrategy(
-                        trust.context(CURRENT.get().url),
+                        trust.context(CURRENT.get().tlsPeer(host, port)),
                         HostnameVerificationPolicy.CLIENT,
                         new DefaultHostnameVerifier())
                 .upgrade(socket, host, port, attachment, context);

@@ -172,4 +172,20 @@ class OriginTlsTest {
             mutual.stop(0);
         }
     }
+
+    @Test
+    void theCertificatesOfAnOriginDoNotApplyToItsProxy() throws Exception {
+        Files.writeString(directory.resolve("ca.crt"), authority.getCertificatePEM());
+        HttpSettings settings = TestSettings.http(
+                "proxy = \"https://files.test:" + server.getAddress().getPort() + "\"", Map.of());
+        TlsFiles.Source files = url -> url.host().equals("origin.test") ? TlsFiles.in(directory) : TlsFiles.NONE;
+
+        try (Origin origin = new Origin(
+                new ApacheTransport(settings, files),
+                new Routes(host -> List.of(InetAddress.getLoopbackAddress()), settings),
+                settings,
+                host -> Optional.empty())) {
+            assertThatThrownBy(() -> status(origin, "origin.test")).hasMessageContaining("is not trusted");
+        }
+    }
 }
