@@ -123,4 +123,15 @@ class PartialResponsesTest {
 
         assertThatThrownBy(() -> origin.checkSegments(offered)).hasMessageContaining("does not serve ranges");
     }
+
+    @Test
+    void anOffsetBeyondTheEndIsAChangeAlsoIfTheOriginIgnoresRanges() throws IOException {
+        OriginContent offered = offer(exchange -> {
+            exchange.getResponseHeaders().set("ETag", "\"1\"");
+            exchange.sendResponseHeaders(200, 10);
+            exchange.getResponseBody().write(content, 0, 10);
+        });
+
+        assertThatThrownBy(() -> origin.open(offered, 11)).hasMessageContaining("changed");
+    }
 }
