@@ -254,6 +254,7 @@ public final class FetchRequests {
     SharedCopy share(OriginContent content, FetchOptions options, PendingFetch.@Nullable Preload preload)
             throws SharedCopy.Failure {
         String key = content.cacheKey().orElseThrow();
+        adoptFormerEntry(content, key);
         HttpUrl url = content.request().url();
         store().history().requested(url.server(), url.path(), key, content.bytes());
         FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
@@ -278,6 +279,15 @@ public final class FetchRequests {
                 }
             });
         });
+    }
+
+    private void adoptFormerEntry(OriginContent content, String key) {
+        Optional<String> former = content.representation()
+                .formerKey()
+                .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
+        if (former.isPresent() && store().rename(former.get(), key, content.request().name())) {
+            fetches.evicted(former.get());
+        }
     }
 
     /** The cached copy, or one that another member has cached. Blocks. */

@@ -1,5 +1,8 @@
 package dev.banyan.server.mirror;
 
+import java.nio.file.Path;
+import java.nio.file.Files;
+import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.digest.Sha256;
@@ -243,5 +246,37 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
                 .containsEntry("Content-Length", List.of("7"))
                 .containsKey("X-Linked-Etag");
         assertThat(asked("/cdn")).isEmpty();
+    }
+
+    @Test
+    void usesAnEntryWhoseKeyNamesTheServerThatARedirectorChose() throws Exception {
+        files.answer("/replica", exchange -> {
+            exchange.getResponseHeaders().set("Last-Modified", "Mon, 01 Jan 2024 10:00:00 GMT");
+            files.send(exchange, bytes(LARGE), TAG);
+        });
+        origin.answer("/repo/former", exchange -> {
+            exchange.getResponseHeaders().set("Location", files.uri("/replica").toString());
+            exchange.sendResponseHeaders(302, -1);
+        });
+        String url = origin.uri("/repo/former").toString();
+        String key = url + " 100000 etag \"1\" variant " + Sha256.hex(url + "\n:target: " + files.uri("/replica"));
+        cache.put(key, bytes(LARGE));
+
+        assertThat(send("GET", "/former").body()).isEqualTo(LARGE);
+
+        assertThat(files.requests()).doesNotContain("GET /replica");
+        assertThat(cache.has(key)).isFalse();
+    }
+
+    @Test
+    void replacesAnUnverifiableEntryOfFormat1WithoutAFailure() throws Exception {
+        origin.file("/repo/unverified", bytes(LARGE), TAG);
+        Path entry = cache.path(origin.uri("/repo/unverified") + " 100000 etag " + TAG);
+        Files.createDirectories(cache.directory());
+        Files.write(entry, new byte[LARGE.length()]);
+
+        assertThat(send("GET", "/unverified").body()).isEqualTo(LARGE);
+
+        await().untilAsserted(() -> assertThat(entry).hasContent(LARGE));
     }
 }

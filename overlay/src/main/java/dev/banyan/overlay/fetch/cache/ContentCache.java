@@ -252,6 +252,24 @@ public final class ContentCache {
         }
     }
 
+    /** Moves a complete entry to an unused key, and returns whether it has. After a crash, the entry may be evicted as damaged. */
+    public boolean rename(String key, String newKey, String name) {
+        synchronized (replacing) {
+            if (!has(key) || has(newKey)) {
+                return false;
+            }
+            try {
+                Files.move(DigestFile.of(path(key)), DigestFile.of(path(newKey)), StandardCopyOption.ATOMIC_MOVE);
+                label(newKey, name);
+                Files.move(path(key), path(newKey), StandardCopyOption.ATOMIC_MOVE);
+                return remove(path(key));
+            } catch (IOException e) {
+                LOG.warn("cannot upgrade the cache entry {}: {}", path(key), e.toString());
+                return false;
+            }
+        }
+    }
+
     /** Writes the content of a new entry. */
     @FunctionalInterface
     public interface Producer {

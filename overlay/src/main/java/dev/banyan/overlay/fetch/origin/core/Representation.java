@@ -10,8 +10,10 @@ import java.util.OptionalLong;
  * @param identity identifies the bytes; empty if nothing in the response does
  * @param restriction why the content must not be cached or given to other clients; empty if it may. Always present if length or identity is
  *     empty
+ * @param formerKey the cache key that earlier releases derive from the same response; empty if it is the same
  */
-public record Representation(OptionalLong length, Optional<Identity> identity, Optional<String> restriction) {
+public record Representation(
+        OptionalLong length, Optional<Identity> identity, Optional<String> restriction, Optional<String> formerKey) {
     /** The restriction of content that has no other one. */
     static final String UNKNOWN_LENGTH = "the origin does not state its length";
 
@@ -28,6 +30,11 @@ public record Representation(OptionalLong length, Optional<Identity> identity, O
      * @param variant a hash of the redirect target and of the request headers that select the content; empty if there are none
      */
     public record ByValidator(String address, Validator validator, String variant) implements Identity {}
+
+    /** Without a former key. */
+    public Representation(OptionalLong length, Optional<Identity> identity, Optional<String> restriction) {
+        this(length, identity, restriction, Optional.empty());
+    }
 
     /** The digest that the content must have; empty if the client gave none. */
     public Optional<String> digest() {

@@ -64,7 +64,20 @@ public record SharingRules(SignatureParameters signatures) {
                         address(request.url()), validator.get(), hash(request, selectors))),
                 forbidden
                         .or(() -> Optional.of("it depends on a password").filter(reason -> hasPassword))
-                        .or(() -> unknownLength));
+                        .or(() -> unknownLength),
+                formerKey(request, response, validator.get(), selectors));
+    }
+
+    /** Earlier releases have one key for each server of a redirector. */
+    private Optional<String> formerKey(
+            OriginRequest request, ResponseHead response, Validator validator, TreeMap<String, String> selectors) {
+        TreeMap<String, String> former = new TreeMap<>(selectors);
+        former.replace(":target", address(response.url()));
+        return validator.isContentHash() || former.equals(selectors)
+                ? Optional.empty()
+                : Optional.of(CacheKeys.of(
+                        new Representation.ByValidator(address(request.url()), validator, hash(request, former)),
+                        response.totalLength().orElse(-1)));
     }
 
     /** A body that ends with its connection cannot be told from a truncated one, except by a digest. */
