@@ -67,7 +67,7 @@ public final class FetchResult implements FetchedContent {
     private final String name;
     private final long bytes;
     private final Sharing sharing;
-    /** Whether the cache key is a validator, not a digest. */
+    /** Whether the cache key is a validator, not a digest. A key that no origin has confirmed may name an entry that is replaced. */
     private final boolean hasValidator;
 
     private final DeliveredBlocks delivered = new DeliveredBlocks();
@@ -101,7 +101,7 @@ public final class FetchResult implements FetchedContent {
         this.name = name;
         this.bytes = bytes;
         this.version = Sha256.hex(identity);
-        this.hasValidator = !identity.startsWith(Digests.KEY);
+        this.hasValidator = content != null && !identity.startsWith(Digests.KEY);
         this.content = content;
         this.sharing = sharing;
     }

@@ -177,4 +177,15 @@ class FetchesTest {
                         SharedCopy.Failure.class,
                         failure -> assertThat(failure.fallback()).isEqualTo(Fallback.REJOIN));
     }
+
+    @Test
+    void theReadersOfOneRequestNeverSeeTwoVersionsOfAnEntry() throws Exception {
+        resources.store().orElseThrow().put("response 1", CONTENT);
+        CompletionStage<FetchedContent> request = fetches.requests().cached("response 1");
+        assertThat(read(request)).isEqualTo(CONTENT);
+
+        resources.store().orElseThrow().put("response 1", new byte[CONTENT.length]);
+
+        assertThatThrownBy(() -> read(request)).hasMessageContaining("changed");
+    }
 }

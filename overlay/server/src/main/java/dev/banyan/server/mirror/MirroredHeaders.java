@@ -1,5 +1,7 @@
 package dev.banyan.server.mirror;
 
+import java.util.Locale;
+import java.util.stream.Stream;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
@@ -99,6 +101,13 @@ final class MirroredHeaders {
             }
         }
         return headers;
+    }
+
+    /** Returns whether the request has a cache directive. */
+    static boolean demands(HttpExchange exchange, String directive) {
+        return Stream.of("Cache-Control", "Pragma")
+                .flatMap(name -> exchange.headers(name).stream())
+                .anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(directive));
     }
 
     static boolean acceptsGzip(HttpExchange exchange) {

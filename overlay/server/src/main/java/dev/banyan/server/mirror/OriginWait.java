@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import java.io.IOException;
@@ -22,6 +23,12 @@ final class OriginWait {
     /** An older failure says nothing about the origin's present state. */
     private static final Duration FAILURE_VALID = Duration.ofMinutes(2);
 
+    /** An overdue request holds one of the node's threads until it times out, also after its client has been served. */
+    private static final int OVERDUE_MAX = 16;
+
+    /** At that limit, a request with a stored response goes to the origin only this often, to notice its recovery. */
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
+
     /** A request to the origin. */
     @FunctionalInterface
     interface Call {
@@ -29,6 +36,8 @@ final class OriginWait {
     }
 
     private final Executor threads;
+    private final AtomicInteger overdueCount = new AtomicInteger();
+    private volatile long sentNanos;
 
     /** When a request last timed out, unless the origin has responded since. */
     private volatile OptionalLong failedNanos = OptionalLong.empty();
@@ -39,6 +48,12 @@ final class OriginWait {
 
     /** Returns the origin's response; empty if the copy was served instead. */
     Optional<OriginAnswer> await(Call call, OutageCopy copy) throws IOException {
+        boolean isAtLimit =
+                overdueCount.get() >= OVERDUE_MAX && System.nanoTime() - sentNanos < RETRY_INTERVAL.toNanos();
+        if (isAtLimit && serve(copy)) {
+            return Optional.empty();
+        }
+        sentNanos = System.nanoTime();
         CompletableFuture<OriginAnswer> answer = new CompletableFuture<>();
         try {
             threads.execute(() -> run(call, answer));
@@ -51,8 +66,12 @@ final class OriginWait {
                     .completeOnTimeout(
                             false, (isDown() ? PATIENCE_IN_OUTAGE : PATIENCE).toMillis(), TimeUnit.MILLISECONDS)
                     .join();
-            if (!isPrompt && (isDown() ? copy.serve() : copy.serveFresh())) {
-                return Optional.empty();
+            if (!isPrompt && !isAtLimit) {
+                overdueCount.incrementAndGet();
+                var unused = answer.whenComplete((late, failure) -> overdueCount.decrementAndGet());
+                if (serve(copy)) {
+                    return Optional.empty();
+                }
             }
             isTaken = true;
             return Optional.of(answer.join());
@@ -66,6 +85,10 @@ final class OriginWait {
                 });
             }
         }
+    }
+
+    private boolean serve(OutageCopy copy) throws IOException {
+        return isDown() ? copy.serve() : copy.serveFresh();
     }
 
     private boolean isDown() {

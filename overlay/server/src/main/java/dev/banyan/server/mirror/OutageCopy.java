@@ -9,7 +9,6 @@ import dev.banyan.server.http.HttpExchange;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -102,8 +101,10 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         // A body that ends with its connection may be truncated.
         boolean hasEnd = answer.contentLength().isPresent()
                 || answer.header("Transfer-Encoding").isPresent();
+        // Some servers send a range with the status 200, and without saying so.
+        boolean mayBePart = response.exchange().header("Range").isPresent();
         return update(answer, answer.status(), "")
-                .filter(update -> hasEnd && !response.exchange().isHead())
+                .filter(update -> hasEnd && !mayBePart && !response.exchange().isHead())
                 .map(update -> mirror.stored().putWhenRead(request, update, body, Relay.length(answer)))
                 .orElse(body);
     }
@@ -128,9 +129,7 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     }
 
     private boolean clientDemands(String directive) {
-        return Stream.of("Cache-Control", "Pragma")
-                .flatMap(name -> response.exchange().headers(name).stream())
-                .anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(directive));
+        return MirroredHeaders.demands(response.exchange(), directive);
     }
 
     /** Like {@link #serve}, for an origin that may only be slow: the response must be fresh. */
@@ -193,7 +192,11 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
         } else if (isInline) {
             response.send(head, entry, StoredResponse.bodyOffset(start));
         } else {
-            response.send(head, cached(stored.contentKey()), 0);
+            FetchedContent body = cached(stored.contentKey());
+            if (body.bytes() == 0) {
+                throw new IOException("the empty entry of a failed download has replaced the body");
+            }
+            response.send(head, body, 0);
         }
         LOG.info(
                 "served {} from the cache because its origin is unavailable; it is {} s old",

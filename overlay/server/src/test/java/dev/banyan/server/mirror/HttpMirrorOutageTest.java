@@ -1,5 +1,15 @@
 package dev.banyan.server.mirror;
 
+import java.util.concurrent.CompletableFuture;
+import java.nio.file.Path;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
+import java.util.stream.Stream;
+import java.util.function.Supplier;
+import java.util.concurrent.CountDownLatch;
+import dev.banyan.overlay.fetch.origin.WebServer;
+import org.junit.jupiter.api.Tag;
+import java.net.http.HttpRequest;
+import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,7 +97,7 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
 
     @Test
     void aClientCertificateOfTheNodeIsACredential() throws Exception {
-        Files.createFile(
+        Path certificate = Files.createFile(
                 Files.createDirectories(certificates.resolve(files.uri("").getAuthority()))
                         .resolve("a.cert"));
         files.file(path, bytes("secret"), TAG);
@@ -97,6 +107,7 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
         });
 
         assertThat(send("GET", path).body()).isEqualTo("secret");
+        Files.delete(certificate);
         assertThat(statusInOutage()).isEqualTo(503);
     }
 
@@ -162,5 +173,60 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
         assertThat(entry.length - StoredResponse.bodyOffset(entry)).isEqualTo(5);
         assertThatThrownBy(() -> StoredResponse.parse(bytes("{\"format\":2}\n")))
                 .hasMessageContaining("format 1");
+    }
+
+    @Test
+    void doesNotServeTheEmptyEntryOfAFailedDownload() throws Exception {
+        HttpUrl url = HttpUrl.of(origin.uri("/repo" + path));
+        String key = CacheKeys.UNSIZED + url + " -1 etag " + TAG;
+        cache.put(
+                StoredResponses.keyOf(new OriginRequest(url, Map.of(), Optional.empty())),
+                StoredResponse.of(
+                                new ResponseHead(url, 200, Map.of(), Map.of()), 1, new Freshness(1, 1, Long.MAX_VALUE), key)
+                        .entry(new byte[0]));
+        cache.put(key, bytes(LARGE));
+        assertThat(statusInOutage()).isEqualTo(200);
+
+        cache.put(key, new byte[0]);
+
+        assertThat(statusInOutage()).isEqualTo(503);
+    }
+
+    @Test
+    void doesNotStoreAnUnlabelledRangeAsTheFile() throws Exception {
+        origin.answer("/repo" + path, exchange -> {
+            String range = exchange.getRequestHeaders().getFirst("Range");
+            int length = range == null ? 10 : Integer.parseInt(range.replace("bytes=0-", "")) + 1;
+            exchange.getResponseHeaders().set("ETag", TAG);
+            exchange.sendResponseHeaders(200, length);
+            exchange.getResponseBody().write(bytes(LARGE), 0, length);
+        });
+        send("GET", path);
+        send("GET", path, "Range", "bytes=0-2");
+
+        fail(path, 503);
+
+        assertThat(send("GET", path).body()).isEqualTo("0123456789");
+    }
+
+    @Test
+    @Tag("long")
+    void requestsToASilentOriginDoNotAccumulate() {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + filesPort + path))
+                .build();
+        Supplier<CompletableFuture<String>> get = () ->
+                CLIENT.sendAsync(request, HttpResponse.BodyHandlers.ofString()).thenApply(HttpResponse::body);
+        files.answer(path, exchange -> {
+            exchange.getResponseHeaders().set("Cache-Control", "max-age=1000");
+            files.send(exchange, bytes("fresh"), TAG);
+        });
+        get.get().join();
+        files.answer(path, exchange -> WebServer.await(new CountDownLatch(1)));
+        Stream.generate(get).limit(16).toList().forEach(CompletableFuture::join);
+        int requestCount = files.requests().size();
+
+        assertThat(get.get().join()).isEqualTo("fresh");
+
+        assertThat(files.requests()).hasSize(requestCount);
     }
 }
