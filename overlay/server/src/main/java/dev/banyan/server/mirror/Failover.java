@@ -200,7 +200,7 @@ final class Failover {
         // A rate limit concerns one client, whose other routes may know the current tag.
         boolean isAllowed =
                 withoutOrigin || (pull.client().publicImages().areKept() && status != Status.TOO_MANY_REQUESTS);
-        if (!isAllowed || hasTriedCache || exchange.headers("Cache-Control").contains("no-cache")) {
+        if (!isAllowed || hasTriedCache || MirroredHeaders.demands(exchange, "no-cache")) {
             return false;
         }
         hasTriedCache = true;

@@ -32,7 +32,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage. A
  * record holds for one URL, because the cache is shared by all repositories. A client's token does not show whether it is anonymous, so the
- * node repeats such requests in the background with an anonymous token. Blocking; any thread.
+ * node repeats such requests in the background with an anonymous token. A refusal of an anonymous request withdraws all records of
+ * the repository, because a client stops at its first refusal. Blocking; any thread.
  */
 final class PublicImages {
     private static final Logger LOG = LoggerFactory.getLogger(PublicImages.class);
@@ -45,8 +46,8 @@ final class PublicImages {
 
     private static final int REPOSITORIES_MAX = 256;
 
-    /** Keeps the records apart from those of an HTTP mirror of the same server. */
-    private static final Map<String, String> VARIANT = Map.of("Accept", "(public image)");
+    /** Keeps the records apart from those of an HTTP mirror of the same server, whose clients cannot send a line break. */
+    private static final Map<String, String> VARIANT = Map.of("Accept", "\npublic image");
 
     private final Registry registry;
     private final long lifetimeMillis;
@@ -68,6 +69,9 @@ final class PublicImages {
     /** @param token the headers of an anonymous client; empty if the registry has refused one */
     private record Access(long sinceMillis, Optional<Map<String, String>> token) {}
 
+    /** @param length that the content must have; empty if the registry has confirmed the digest */
+    private record Grant(String digest, String type, String length) {}
+
     /** @param lifetime of a record; zero keeps none */
     PublicImages(
             Registry registry,
@@ -88,44 +92,67 @@ final class PublicImages {
 
     /** Takes note of the registry's response to a client. For a digest, a success must be that of {@link CheckedDownloads#check}. */
     void observe(OriginRequest request, OriginAnswer answer) {
-        // Clients use 'latest' to get what is current, so an earlier digest would be a wrong result.
-        if (!areKept()
-                || Status.isOutage(answer.status())
-                || request.url().query().isPresent()
-                || request.url().lastSegment().equals("latest")) {
+        if (!areKept() || Status.isOutage(answer.status()) || request.url().query().isPresent()) {
             return;
         }
         String login = request.headers().getOrDefault("Authorization", "");
-        boolean offersToken = answer.status() == Status.UNAUTHORIZED
-                && Challenge.parse(answer.headers("WWW-Authenticate")).stream()
-                        .anyMatch(one -> one.scheme().equals("bearer"));
-        Optional<Tags.Resolution> granted = granted(request, answer);
-        if (offersToken && login.isEmpty()) {
-            return;
-        }
-        if (login.isEmpty()) {
-            update(request, granted);
-        } else if (!isRecorded(request, granted)) {
-            if (stored.local(key(request.url())).isPresent()) {
-                update(request, Optional.empty());
+        Optional<Grant> granted = granted(request, answer);
+        if (!login.isEmpty()) {
+            boolean isNews = !isLatest(request) && current(request, granted).isEmpty();
+            if (isNews && stored.local(key(request.url())).isPresent()) {
+                withdraw(request);
             }
-            if (granted.isPresent() && login.matches("(?i)bearer .*")) {
-                checker.execute(() -> update(request, checkAnonymously(request)));
+            if (isRefusal(answer) || (isNews && granted.isPresent() && login.matches("(?i)bearer .*"))) {
+                checker.execute(() -> checkAnonymously(request));
             }
+        } else if (!offersToken(answer)) {
+            update(request, answer);
+        } else if (isDueForRenewal(request.url())) {
+            // If the token server refuses the client, the node sees no further request.
+            checker.execute(() -> checkAnonymously(request));
         }
     }
 
     /** Returns what this node, or else another member, has recorded for a path. */
     Optional<Tags.Resolution> find(RegistryPath path) {
-        String key = StoredResponses.keyOf(key(HttpUrl.of(registry.at(path.toString()))));
-        try (InputStream entry = kept.apply(key).toCompletableFuture().join().stream(0)) {
-            return Optional.of(StoredResponse.parse(entry.readNBytes(StoredResponse.LINE_BYTES_MAX)))
-                    .filter(known -> isYounger(known.receivedMillis(), lifetimeMillis))
-                    .flatMap(PublicImages::resolution);
+        HttpUrl url = HttpUrl.of(registry.at(path.toString()));
+        try (InputStream entry = cached(StoredResponses.keyOf(key(url))).stream(0)) {
+            return grantOf(url, StoredResponse.parse(entry.readNBytes(StoredResponse.LINE_BYTES_MAX)))
+                    .filter(this::isOfCachedContent)
+                    .map(grant -> new Tags.Resolution(grant.digest(), grant.type()));
         } catch (IOException | CompletionException | OverlayException e) {
             LOG.debug("{} is not known to be public", path, e);
             return Optional.empty();
         }
+    }
+
+    /** A login page has the status 200 too. */
+    private boolean isOfCachedContent(Grant grant) {
+        return grant.length().isEmpty()
+                || grant.length().equals(Long.toString(cached(grant.digest()).bytes()));
+    }
+
+    private FetchedContent cached(String key) {
+        return kept.apply(key).toCompletableFuture().join();
+    }
+
+    /** Clients use 'latest' to get what is current, so an earlier digest would be a wrong result. */
+    private static boolean isLatest(OriginRequest request) {
+        return request.url().lastSegment().equals("latest");
+    }
+
+    private static boolean isRefusal(OriginAnswer answer) {
+        return answer.status() == Status.UNAUTHORIZED || answer.status() == Status.FORBIDDEN;
+    }
+
+    private static boolean offersToken(OriginAnswer answer) {
+        return answer.status() == Status.UNAUTHORIZED
+                && Challenge.parse(answer.headers("WWW-Authenticate")).stream()
+                        .anyMatch(one -> one.scheme().equals("bearer"));
+    }
+
+    private static HttpUrl repository(HttpUrl url) {
+        return HttpUrl.parse(url.toString().replaceFirst("/[^/]*/[^/]*$", "/"));
     }
 
     private static OriginRequest key(HttpUrl url) {
@@ -137,82 +164,142 @@ final class PublicImages {
         return Math.abs(System.currentTimeMillis() - sinceMillis) < ageMillis;
     }
 
-    private static Optional<Tags.Resolution> resolution(StoredResponse known) {
-        return Optional.of(new Tags.Resolution(
-                        known.contentKey(), String.join("", known.fields().getOrDefault("Content-Type", List.of()))))
-                .filter(any -> known.freshness().isUsableAt(System.currentTimeMillis()));
+    private boolean isRecent(long sinceMillis) {
+        return isYounger(sinceMillis, lifetimeMillis / REFRESH_DIVISOR);
     }
 
-    private static Optional<Tags.Resolution> granted(OriginRequest request, OriginAnswer answer) {
-        boolean hasCertificate = answer.responses().stream()
-                .anyMatch(head -> head.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED));
+    /** Returns empty if the record has expired or was withdrawn. */
+    private Optional<Grant> grantOf(HttpUrl url, StoredResponse known) {
+        boolean isValid = known.freshness().isUsableAt(System.currentTimeMillis())
+                && isYounger(known.receivedMillis(), lifetimeMillis)
+                && !stored.isWithdrawn(key(url), known)
+                && !stored.isWithdrawn(key(repository(url)), known);
+        return isValid
+                ? Optional.of(new Grant(known.contentKey(), field(known, "Content-Type"), field(known, "Content-Length")))
+                : Optional.empty();
+    }
+
+    private static String field(StoredResponse known, String name) {
+        return String.join("", known.fields().getOrDefault(name, List.of()));
+    }
+
+    private Optional<Grant> granted(OriginRequest request, OriginAnswer answer) {
+        Optional<String> confirmed = answer.header(Relay.DIGEST);
+        Optional<String> digest = request.digest().or(() -> confirmed).filter(text -> text.matches("sha256:[0-9a-f]{64}"));
+        if (digest.isEmpty()
+                || !CheckedDownloads.isGranted(answer)
+                || answer.responses().stream().anyMatch(this::mayNeedCertificate)) {
+            return Optional.empty();
+        }
         String type = answer.header("Content-Type")
                 .filter(text -> text.startsWith("application/vnd."))
                 .orElse("");
-        return request.digest()
-                .or(() -> answer.header(Relay.DIGEST))
-                .filter(digest ->
-                        digest.matches("sha256:[0-9a-f]{64}") && CheckedDownloads.isGranted(answer) && !hasCertificate)
-                .map(digest -> new Tags.Resolution(digest, type));
+        return digest.equals(confirmed)
+                ? Optional.of(new Grant(digest.get(), type, ""))
+                : origins.origin().describe(request, answer).length().stream()
+                        .mapToObj(bytes -> new Grant(digest.get(), type, Long.toString(bytes)))
+                        .findAny();
     }
 
-    private boolean isRecorded(OriginRequest request, Optional<Tags.Resolution> resolution) {
+    /** A server can request the certificate after the handshake, and a connection can outlive the certificate's file. */
+    private boolean mayNeedCertificate(ResponseHead response) {
+        return origins.hasClientCertificate(response.url())
+                || response.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED);
+    }
+
+    /** Returns this node's record if it is recent and says the same. */
+    private Optional<StoredResponse> current(OriginRequest request, Optional<Grant> granted) {
         return stored.local(key(request.url()))
-                .filter(known -> resolution(known).equals(resolution)
-                        && isYounger(known.receivedMillis(), lifetimeMillis / REFRESH_DIVISOR))
+                .filter(known -> isRecent(known.receivedMillis())
+                        && grantOf(request.url(), known).equals(granted));
+    }
+
+    private boolean isDueForRenewal(HttpUrl url) {
+        return stored.local(key(url))
+                .filter(known -> !isRecent(known.receivedMillis()))
+                .flatMap(known -> grantOf(url, known))
                 .isPresent();
     }
 
-    /** @param resolution empty withdraws the record */
-    private void update(OriginRequest request, Optional<Tags.Resolution> resolution) {
-        if (isRecorded(request, resolution)) {
-            return;
-        }
+    /** Records the response to an anonymous request. */
+    private void update(OriginRequest request, OriginAnswer answer) {
         long now = System.currentTimeMillis();
-        StoredResponse entry = resolution
-                .map(found -> StoredResponse.of(
-                        new ResponseHead(
-                                request.url(), Status.OK, Map.of("Content-Type", List.of(found.type())), Map.of()),
-                        now,
-                        new Freshness(now, now, now + lifetimeMillis),
-                        found.digest()))
-                .orElse(StoredResponse.tombstone(now));
-        stored.put(key(request.url()), entry, new byte[0]);
+        if (isRefusal(answer)) {
+            stored.withdraw(key(repository(request.url())), now);
+        }
+        // A digest does not depend on where it is stored, so a redirect counts as the registry's response with the content.
+        List<ResponseHead> ofRegistry = answer.responses().stream()
+                .filter(head -> request.url().sharesCredentialsWith(head.url()))
+                .map(head -> head.withStatus(Status.OK))
+                .toList();
+        long expiry = Math.min(now + lifetimeMillis, Freshness.of(ofRegistry, now).expiryMillis());
+        Optional<Grant> granted = granted(request, answer);
+        if (granted.isEmpty() || expiry <= now || isLatest(request)) {
+            withdraw(request);
+        } else if (current(request, granted)
+                .filter(known -> known.freshness().expiryMillis() <= expiry)
+                .isEmpty()) {
+            Grant grant = granted.get();
+            Map<String, List<String>> fields =
+                    Map.of("Content-Type", List.of(grant.type()), "Content-Length", List.of(grant.length()));
+            ResponseHead head = new ResponseHead(request.url(), Status.OK, fields, Map.of());
+            stored.put(
+                    key(request.url()),
+                    StoredResponse.of(head, now, new Freshness(now, now, expiry), grant.digest()),
+                    new byte[0]);
+        }
     }
 
-    private Optional<Tags.Resolution> checkAnonymously(OriginRequest request) {
-        String repository = request.url().toString().replaceFirst("/[^/]*/[^/]*$", "");
+    private void withdraw(OriginRequest request) {
+        if (current(request, Optional.empty()).isEmpty()) {
+            stored.withdraw(key(request.url()), System.currentTimeMillis());
+        }
+    }
+
+    private void checkAnonymously(OriginRequest request) {
+        String repository = repository(request.url()).toString();
         Access known = access.get(repository);
-        if (known != null
-                && known.token().isEmpty()
-                && isYounger(known.sinceMillis(), lifetimeMillis / REFRESH_DIVISOR)) {
-            return Optional.empty();
+        if (known != null && known.token().isEmpty() && isRecent(known.sinceMillis())) {
+            withdraw(request);
+            return;
         }
         Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
         Optional.ofNullable(known).flatMap(Access::token).ifPresent(headers::putAll);
         headers.put("Accept", request.headers().getOrDefault("Accept", "*/*"));
         try {
-            OriginAnswer answer = CheckedDownloads.check(
-                    origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
-            if (answer.status() == Status.UNAUTHORIZED && Origin.isSameServer(registry.base(), answer.uri())) {
-                Optional<String> token = RegistrySession.anonymousToken(origins.origin(), registry, answer);
-                if (token.isPresent()) {
-                    headers.put("Authorization", token.get());
-                    answer = CheckedDownloads.check(
-                            origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
-                }
-            }
-            boolean isRefused = answer.status() == Status.UNAUTHORIZED || answer.status() == Status.FORBIDDEN;
+            OriginAnswer answer = checkWithToken(request, headers);
             access.put(
                     repository,
-                    new Access(System.currentTimeMillis(), isRefused ? Optional.empty() : Optional.of(headers)));
+                    new Access(System.currentTimeMillis(), isRefusal(answer) ? Optional.empty() : Optional.of(headers)));
             if (access.size() > REPOSITORIES_MAX) {
                 access.remove(access.keySet().iterator().next());
             }
-            return granted(request, answer);
+            if (!Status.isOutage(answer.status())) {
+                update(request, answer);
+            }
         } catch (OriginException | OverlayException e) {
             LOG.debug("cannot check whether {} is public", request, e);
-            return Optional.empty();
         }
+    }
+
+    /** Renews the token in the headers if the registry refuses it. */
+    private OriginAnswer checkWithToken(OriginRequest request, Map<String, String> headers) throws OriginException {
+        OriginAnswer answer = check(request, headers);
+        // An expired token need not get a challenge.
+        if (answer.status() == Status.FORBIDDEN && headers.remove("Authorization") != null) {
+            answer = check(request, headers);
+        }
+        if (offersToken(answer) && Origin.isSameServer(registry.base(), answer.uri())) {
+            Optional<String> token = RegistrySession.anonymousToken(origins, registry, answer);
+            if (token.isPresent()) {
+                headers.put("Authorization", token.get());
+                return check(request, headers);
+            }
+        }
+        return answer;
+    }
+
+    private OriginAnswer check(OriginRequest request, Map<String, String> headers) throws OriginException {
+        return CheckedDownloads.check(origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
     }
 }

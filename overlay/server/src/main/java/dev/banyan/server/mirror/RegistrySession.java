@@ -1,5 +1,7 @@
 package dev.banyan.server.mirror;
 
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
@@ -56,10 +58,14 @@ final class RegistrySession {
         this.given = Optional.ofNullable(this.headers.get(AUTHORIZATION));
     }
 
-    /** Returns the {@code Authorization} header that a client without credentials gets for a challenge. */
-    static Optional<String> anonymousToken(Origin origin, Registry registry, OriginAnswer refusal)
+    /** Returns the {@code Authorization} header that a client without credentials gets for a challenge. A client certificate is a credential. */
+    static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginAnswer refusal)
             throws OriginException {
-        return new RegistrySession(origin, registry, Map.of(), host -> Optional.empty()).authorization(refusal);
+        RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), host -> Optional.empty());
+        boolean hasCertificate = Challenge.parse(refusal.headers("WWW-Authenticate")).stream()
+                .filter(challenge -> challenge.scheme().equals("bearer"))
+                .anyMatch(challenge -> origins.hasClientCertificate(HttpUrl.of(session.tokenServer(challenge))));
+        return hasCertificate ? Optional.empty() : session.authorization(refusal);
     }
 
     /** The headers of the last request, including its token. */

@@ -1,5 +1,8 @@
 package dev.banyan.server.mirror;
 
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import java.time.Duration;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -58,7 +61,7 @@ class RegistryAccessTest {
                 banyan { name = a, light = on, state-directory = "%s", mirror.ports { "%d" = "r.test=%s" } }
                 """.formatted(
                                 directory.resolve("a"), port, registry.uri("/v2/hub"))),
-                List.of());
+                List.of("banyan.origin.certificates-directory=\"" + directory.resolve("certificates") + "\""));
         settings = ServerSettings.from(config).mirror();
         node = StandaloneNode.start(config);
     }
@@ -228,5 +231,118 @@ class RegistryAccessTest {
         outage = 503;
         assertThat(get("", NOBODY).statusCode()).isEqualTo(200);
         assertThat(MirrorProbe.all(settings).get(0).failure().orElseThrow()).contains("503");
+    }
+
+    @Test
+    void aLoginPageDoesNotMakeALayerPublic() {
+        String layer = image("portal", "1", "behind a portal", OWNER).get(2);
+        assertThat(get(layer, OWNER).body()).isEqualTo("behind a portal");
+        awaitChecks("portal");
+        registry.file("/login", "log in".getBytes(StandardCharsets.UTF_8), "\"1\"");
+        registry.answer("/v2/hub/" + layer, exchange -> {
+            exchange.getResponseHeaders().set("Location", "/login");
+            exchange.sendResponseHeaders(outage > 0 ? outage : 302, -1);
+        });
+        assertThat(get(layer, NOBODY).body()).isEqualTo("log in");
+
+        outage = 503;
+
+        assertThat(get(layer, NOBODY).statusCode()).isEqualTo(503);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"max-age=0, 200", "no-store, 503", "private, 503", "no-cache, 503", "must-revalidate, 503"})
+    void theRegistryAndNotItsStorageDecidesAboutUseDuringAnOutage(String directive, int expected) {
+        String layer = "directives/blobs/" + digest(directive);
+        registry.answer("/storage", exchange -> {
+            exchange.getResponseHeaders().set("Cache-Control", "private");
+            registry.send(exchange, directive.getBytes(StandardCharsets.UTF_8), "\"1\"");
+        });
+        registry.answer("/v2/hub/" + layer, exchange -> {
+            exchange.getResponseHeaders().set("Cache-Control", directive);
+            exchange.getResponseHeaders()
+                    .set("Location", "http://localhost:" + registry.uri("").getPort() + "/storage");
+            exchange.sendResponseHeaders(outage > 0 ? outage : 307, -1);
+        });
+        assertThat(get(layer, NOBODY).body()).isEqualTo(directive);
+
+        outage = 503;
+
+        assertThat(get(layer, NOBODY).statusCode()).isEqualTo(expected);
+    }
+
+    @Test
+    void oneRefusalWithdrawsTheRepositoryUntilItIsPublicAgain() {
+        List<String> image = image("whole", "1", "whole", NOBODY);
+        assertThat(pull(image, NOBODY)).containsOnly(200);
+        assertThat(get(image("whole", "latest", "next", OWNER).get(0), GUEST).statusCode())
+                .isEqualTo(401);
+        awaitChecks("whole");
+
+        outage = 503;
+        assertThat(pull(image, NOBODY)).containsOnly(503);
+
+        outage = 0;
+        pull(image, NOBODY);
+        outage = 503;
+        assertThat(pull(image, NOBODY)).containsOnly(200);
+    }
+
+    /** Stores a record as a transfer from another member does. */
+    private static void putRecordOfFormat1(String path, String content, Duration age) throws IOException {
+        long millis = System.currentTimeMillis() - age.toMillis();
+        String entry = """
+                {"format":1,"receivedMillis":%d,"freshness":{"generatedMillis":0,"staleMillis":0,\
+                "expiryMillis":9000000000000},"url":"","status":200,\
+                "fields":{"Content-Type":[""],"Content-Length":["%d"]},"contentKey":"%s"}
+                """.formatted(millis, content.length(), digest(content));
+        new ContentCache(directory.resolve("a/content"), Long.MAX_VALUE)
+                .put(
+                        "response " + Sha256.hex(registry.uri("/v2/hub/" + path) + "\n\npublic image"),
+                        entry.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @Test
+    void aChallengeRechecksAnOldRecordAndAnotherMemberDoesNotUndoTheRefusal() throws IOException {
+        String layer = image("aged", "1", "aged", NOBODY).get(2);
+        get(layer, NOBODY);
+        outage = 503;
+        putRecordOfFormat1(layer, "aged", Duration.ofHours(25));
+        assertThat(get(layer, NOBODY).statusCode()).isEqualTo(503);
+        putRecordOfFormat1(layer, "aged", Duration.ofHours(2));
+        assertThat(get(layer, NOBODY).body()).isEqualTo("aged");
+
+        outage = 0;
+        assertThat(get(store(layer, "aged", OWNER), NOBODY).statusCode()).isEqualTo(401);
+        awaitChecks("aged");
+        putRecordOfFormat1(layer, "aged", Duration.ofHours(2));
+
+        outage = 503;
+        assertThat(get(layer, NOBODY).statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    void aTokenForTheNodesCertificateIsNotAnonymous() throws IOException {
+        try (WebServer tokens =
+                new WebServer().file("/token", "{\"token\":\"owner\"}".getBytes(StandardCharsets.UTF_8), "\"1\"")) {
+            Path certificates = directory.resolve("certificates/" + tokens.uri("").getAuthority());
+            Files.createFile(Files.createDirectories(certificates).resolve("a.cert"));
+            String layer = "certified/blobs/" + digest("certified");
+            registry.answer("/v2/hub/" + layer, exchange -> {
+                if (exchange.getRequestHeaders().containsKey("Authorization")) {
+                    registry.send(exchange, "certified".getBytes(StandardCharsets.UTF_8), "\"1\"");
+                } else {
+                    exchange.getResponseHeaders()
+                            .set("WWW-Authenticate", "Bearer realm=\"" + tokens.uri("/token") + "\"");
+                    exchange.sendResponseHeaders(outage > 0 ? outage : 401, -1);
+                }
+            });
+            assertThat(get(layer, OWNER).body()).isEqualTo("certified");
+            awaitChecks("certified");
+
+            outage = 503;
+
+            assertThat(get(layer, NOBODY).statusCode()).isEqualTo(503);
+        }
     }
 }
