@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * A plain-text HTTP/1.1 server for blocking handlers. One event loop does all socket I/O, so an idle connection costs no thread. Request
- * bodies are discarded. Thread-safe.
+ * bodies are buffered up to a limit. Thread-safe.
  */
 public final class HttpServer implements AutoCloseable {
     private static final int WORKER_IDLE_SECONDS = 10;
