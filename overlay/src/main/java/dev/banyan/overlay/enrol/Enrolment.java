@@ -60,6 +60,8 @@ public final class Enrolment {
                 && identity.isPresent()
                 && expiresWithin(START_TIME, files.get().certificate())) {
             renew(node, identity.get(), files.get(), join);
+            // A token may have named a new address of the issuer.
+            return complete(config);
         }
         return completed;
     }

@@ -1,5 +1,13 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.enrol.EnrolResponse;
+import java.time.Instant;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.tree.config.Section;
+import dev.banyan.overlay.enrol.Declaration;
+import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -233,5 +241,21 @@ class IssuerBackupTest {
                             live.at("issuer", "revoke", "--list").succeeds().out())
                     .contains("stolen"));
         }
+    }
+
+    @Test
+    void aNodeThatJoinsAMovedIssuerAgainUsesItAsASeed() throws IOException {
+        IdentityDirectory identity = cluster.identity("issuer");
+        Files.writeString(cluster.config("issuer"), "banyan.edge-seeds = [\"127.0.0.1:7360\"]", StandardOpenOption.APPEND);
+        IssuerDirectory issuer = IssuerDirectory.in(state("issuer"));
+        List<String> moved = List.of("127.0.0.9:7360");
+
+        identity.store(
+                "issuer",
+                new EnrolResponse.Granted(List.of(identity.certificate()), List.of(issuer.ca().read().certificate()), "banyan", List.of(), moved, Instant.now(), List.of()),
+                issuer.at(moved),
+                Declaration.of("", Section.at(cluster.settings("issuer").config(), "banyan")));
+
+        assertThat(Enrolment.complete(NodeConfig.raw(cluster.config("issuer"))).getStringList("banyan.edge-seeds")).containsAll(moved);
     }
 }
