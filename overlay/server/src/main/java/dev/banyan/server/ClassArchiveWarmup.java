@@ -160,12 +160,8 @@ final class ClassArchiveWarmup {
 
     /** Its result does not matter: where it fails, fewer classes are in the archive. */
     private static void command(Path config, String... words) {
-        Console nobody = new Console(
-                OutputStream.nullOutputStream(),
-                OutputStream.nullOutputStream(),
-                new Console.Features(false, false, Console.DEFAULT_COLUMNS, false, StandardCharsets.UTF_8));
         Main.run(
-                nobody,
+                Console.silent(),
                 Stream.concat(Stream.of(words), Stream.of("--node", config.toString()))
                         .toArray(String[]::new));
     }

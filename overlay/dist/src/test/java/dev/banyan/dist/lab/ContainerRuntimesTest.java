@@ -82,7 +82,7 @@ class ContainerRuntimesTest {
                         ? "banyan init --name first  --address 10.29.0.1"
                         : "banyan join --name second --address 10.29.0.2 $(</share/token)");
         machine.write("more.conf", """
-                banyan.mirror { port = 5000, ports { "5001" = "docker.io=http://%s" } }
+                banyan.mirror { port = 5000, serve-public-tags = on, ports { "5001" = "docker.io=http://%s" } }
                 banyan.deploy.from = [first]
                 """.formatted(COMPANY));
         machine.run("cat more.conf >>/etc/banyan/node.conf");

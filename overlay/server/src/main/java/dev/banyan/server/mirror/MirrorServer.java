@@ -56,7 +56,7 @@ public final class MirrorServer implements AutoCloseable {
                 key -> group.get().cached(key);
         Function<Registry, RegistryClient> newClient = registry -> {
             Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
-            PublicImages images = new PublicImages(registry, lifetime, origins, stored, kept);
+            PublicImages images = new PublicImages(registry, lifetime, settings.publicTags(), origins, stored, kept);
             GroupDownloads checked = new CheckedDownloads(GroupDownloads.of(group), origins, images);
             return new RegistryClient(
                     registry, origins, checked, images, origins.settings().reuseAuthorization());

@@ -27,6 +27,7 @@ import org.slf4j.LoggerFactory;
  * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
  * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
  * @param publicMaxAge how long after its last check a public image is served during an outage; zero for never
+ * @param publicTags whether that includes tags, whose records any member can forge
  */
 public record MirrorSettings(
         int port,
@@ -36,7 +37,7 @@ public record MirrorSettings(
         SortedMap<Integer, MirroredOrigin> http,
         List<String> pushedNames,
         Optional<Path> hostsDirectory,
-        Duration publicMaxAge) {
+        Duration publicMaxAge, boolean publicTags) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
@@ -84,7 +85,7 @@ public record MirrorSettings(
                 pushedNames,
                 section.optionalPath("hosts-directory", ""),
                 section.durationBetween(
-                        Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)));
+                        Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)), section.flag("serve-public-tags", false));
     }
 
     private static <T> SortedMap<Integer, T> byPort(

@@ -51,6 +51,7 @@ final class PublicImages {
 
     private final Registry registry;
     private final long lifetimeMillis;
+ private final boolean resolvesTags;
     private final FetchResources origins;
     private final StoredResponses stored;
     private final Function<String, CompletionStage<FetchedContent>> kept;
@@ -72,16 +73,20 @@ final class PublicImages {
     /** @param length that the content must have; empty if the registry has confirmed the digest */
     private record Grant(String digest, String type, String length) {}
 
-    /** @param lifetime of a record; zero keeps none */
+    /**
+     * @param lifetime of a record; zero keeps none
+     * @param resolvesTags whether the records of tags are used. They are unsigned, and unlike a digest, a tag does not verify its content
+     */
     PublicImages(
             Registry registry,
-            Duration lifetime,
+            Duration lifetime, boolean resolvesTags,
             FetchResources origins,
             StoredResponses stored,
             Function<String, CompletionStage<FetchedContent>> kept) {
         this.registry = registry;
         this.lifetimeMillis = lifetime.toMillis();
-        this.origins = origins;
+        this.resolvesTags = resolvesTags;
+this.origins = origins;
         this.stored = stored;
         this.kept = kept;
     }
@@ -115,6 +120,7 @@ final class PublicImages {
 
     /** Returns what this node, or else another member, has recorded for a path. */
     Optional<Tags.Resolution> find(RegistryPath path) {
+ if (!resolvesTags && !path.hasDigest()) { return Optional.empty(); }
         HttpUrl url = HttpUrl.of(registry.at(path.toString()));
         try (InputStream entry = cached(StoredResponses.keyOf(key(url))).stream(0)) {
             return grantOf(url, StoredResponse.parse(entry.readNBytes(StoredResponse.LINE_BYTES_MAX)))

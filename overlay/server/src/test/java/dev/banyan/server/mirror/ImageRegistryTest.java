@@ -106,7 +106,7 @@ class ImageRegistryTest {
                 new TreeMap<>(),
                 List.of(),
                 Optional.empty(),
-                Duration.ZERO);
+                Duration.ZERO, false);
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),

@@ -58,7 +58,7 @@ class RegistryAccessTest {
         port = FreePorts.next();
         OverlaySettings config = NodeConfig.load(
                 Files.writeString(directory.resolve("a.conf"), """
-                banyan { name = a, light = on, state-directory = "%s", mirror.ports { "%d" = "r.test=%s" } }
+                banyan { name = a, light = on, mirror.serve-public-tags = on, state-directory = "%s", mirror.ports { "%d" = "r.test=%s" } }
                 """.formatted(
                                 directory.resolve("a"), port, registry.uri("/v2/hub"))),
                 List.of("banyan.origin.certificates-directory=\"" + directory.resolve("certificates") + "\""));
@@ -114,7 +114,9 @@ class RegistryAccessTest {
                 store(name + "/blobs/" + digest(layer), layer, readers));
     }
 
-    private static HttpResponse<String> get(String path, String login) {
+    private static HttpResponse<String> get(String path, String login) { return get(port, path, login); }
+
+ private static HttpResponse<String> get(int port, String path, String login) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v2/" + path));
         return CLIENT.sendAsync(
                         (login.isEmpty() ? request : request.header("Authorization", login)).build(),
@@ -169,6 +171,22 @@ class RegistryAccessTest {
     }
 
     @Test
+    void byDefaultOnlyDigestsAreServedDuringAnOutage() throws IOException {
+        int own = FreePorts.next();
+        Path file = Files.writeString(directory.resolve("b.conf"), """
+                banyan { name = b, light = on, state-directory = "%s", mirror.ports { "%d" = "r.test=%s" } }
+                """.formatted(directory.resolve("b"), own, registry.uri("/v2/hub")));
+        List<String> image = image("pinned", "1", "pinned", NOBODY);
+        try (StandaloneNode ignored = StandaloneNode.start(NodeConfig.load(file, List.of()))) {
+            assertThat(image).map(path -> get(own, path, NOBODY).statusCode()).containsOnly(200);
+
+            outage = 503;
+
+            assertThat(image).map(path -> get(own, path, NOBODY).statusCode()).containsExactly(503, 200, 200);
+        }
+    }
+
+@Test
     void latestIsNeverResolvedFromTheCache() {
         List<String> image = image("moving", "latest", "moving", NOBODY);
         pull(image, NOBODY);
