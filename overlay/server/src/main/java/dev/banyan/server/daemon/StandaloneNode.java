@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.server.mirror.HostsRefresher;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -52,6 +53,7 @@ public final class StandaloneNode implements AutoCloseable {
     private static final Duration ADMIN_RETRY = Duration.ofSeconds(1);
 
     private final OverlayNode node;
+    private final HostsRefresher hosts = new HostsRefresher();
     private final GroupMember group;
     private final AdminSettings adminSettings;
     private final AdminFiles files;
@@ -121,6 +123,7 @@ public final class StandaloneNode implements AutoCloseable {
                     standalone.group::downloads,
                     node.origins(),
                     standalone.group.deploymentService()::servedImages);
+            standalone.hosts.start(server.mirror(), node.origins().settings().caFile());
             standalone.startIssuer(() -> issuer, server.issuer());
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());
@@ -150,6 +153,7 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     private synchronized void closeServices() {
+        hosts.close();
         metrics.ifPresent(MetricsServer::close);
         issuer.ifPresent(IssuerService::close);
     }

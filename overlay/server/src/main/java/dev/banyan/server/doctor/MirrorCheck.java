@@ -1,5 +1,14 @@
 package dev.banyan.server.doctor;
 
+import java.util.stream.Stream;
+import java.util.Optional;
+import java.nio.charset.StandardCharsets;
+import java.io.IOException;
+import java.net.SocketTimeoutException;
+import java.net.InetSocketAddress;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.Socket;
 import dev.banyan.server.mirror.MirrorProbe;
 import dev.banyan.server.mirror.MirrorSettings;
 import dev.banyan.server.mirror.RuntimeSurvey;
@@ -12,13 +21,43 @@ import java.util.List;
 /** Finds container runtimes that do not pull through the mirror. They fall back silently, so their pulls still succeed. */
 final class MirrorCheck {
     private static final String CHECK = "mirror";
+    private static final int RESPONSE_TIMEOUT_MILLIS = 5000;
 
     private MirrorCheck() {}
 
     static List<Finding> run(MirrorSettings settings, boolean isRunning) {
-        return settings.isOn()
-                ? run(settings, Path.of("/"), isRunning ? MirrorProbe.all(settings) : List.of())
-                : List.of();
+        if (!settings.isOn()) {
+            return List.of();
+        }
+        List<Finding> findings =
+                new ArrayList<>(run(settings, Path.of("/"), isRunning ? MirrorProbe.all(settings) : List.of()));
+        if (!isRunning) {
+            Stream.concat(Stream.of(settings.port()), settings.ports().keySet().stream())
+                    .filter(port -> port > 0)
+                    .flatMap(port -> unresponsive(port, RESPONSE_TIMEOUT_MILLIS).stream())
+                    .findFirst()
+                    .ifPresent(findings::add);
+        }
+        return findings;
+    }
+
+    /** Runtimes fall back from a port that refuses connections, but not from one that never responds. */
+    static Optional<Finding> unresponsive(int port, int timeoutMillis) {
+        try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+            socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), RESPONSE_TIMEOUT_MILLIS);
+            socket.setSoTimeout(timeoutMillis);
+            socket.getOutputStream().write("HEAD / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            var unused = socket.getInputStream().read();
+            return Optional.empty();
+        } catch (SocketTimeoutException e) {
+            return Optional.of(new Finding(
+                    CHECK,
+                    true,
+                    "image pulls hang, because port " + port + " is open but does not respond; resume or kill the"
+                            + " process that 'ss -ltnp sport = :" + port + "' shows"));
+        } catch (IOException refused) {
+            return Optional.empty();
+        }
     }
 
     /** @param root of the machine's file system */

@@ -118,6 +118,7 @@ public final class ClientSetup {
         add("# " + plan.target().file());
         text.lines().forEach(this::add);
         plan.notes().forEach(note -> add("# Note: " + note));
+        plan.obstacles(settings).forEach(note -> add("# Note: " + note));
         add("");
     }
 
@@ -171,6 +172,7 @@ public final class ClientSetup {
         }
         add("# " + present.fileAfter(List.copyOf(changed.keySet())));
         changed.forEach((entry, port) -> add(entry.withMirror(port).split("\n", -1)));
+        add("# The node always verifies TLS, and does not read podman's certs.d unless banyan.origin.certificates-directory names it.");
         add(
                 "# The entries repeat and override those that apply on this machine. Delete the file to undo the set-up.",
                 "# If you verify signatures, repeat the registry's entry in registries.d under the mirror's address.");

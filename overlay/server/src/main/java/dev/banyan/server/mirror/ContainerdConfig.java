@@ -46,6 +46,11 @@ record ContainerdConfig(boolean hasCri, String configPath) {
         return new ContainerdConfig(hasCri, configPath);
     }
 
+    /** The first directory of {@link #configPath}. */
+    Path hostsDirectory(Path root) {
+        return root.resolve(configPath.replaceAll("^/+|:.*", ""));
+    }
+
     private static JsonNode parse(Path file) throws IOException {
         return Toml.parse(file, Toml.text(file).orElse(""));
     }

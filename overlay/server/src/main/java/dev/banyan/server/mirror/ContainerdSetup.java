@@ -1,5 +1,7 @@
 package dev.banyan.server.mirror;
 
+import java.util.Map;
+import java.nio.file.AccessDeniedException;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
@@ -47,22 +49,64 @@ public final class ContainerdSetup {
      * @throws IOException if a folder cannot be written, after all others have been
      */
     public void write(MirrorSettings settings, Optional<Path> caFile) throws IOException {
-        Set<Path> used = new HashSet<>();
-        settings.containerdPorts().forEach((registry, port) -> {
+        writer.createRoot();
+        HostsLock.run(directory.root(), () -> {
+            Set<Path> used = new HashSet<>();
+            settings.containerdPorts()
+                    .forEach((registry, port) -> setUp(settings, registry, port, caFile).ifPresent(used::add));
+            restoreExcept(used);
+        });
+        throwFailures();
+    }
+
+    /** Returns the folder that has Banyan's entry. */
+    private Optional<Path> setUp(MirrorSettings settings, Registry registry, int port, Optional<Path> caFile) {
+        try {
+            HostsPlan plan = HostsPlan.of(directory, registry, port);
+            plan.obstacles(settings).forEach(warnings);
+            if (!plan.hasMirror()) {
+                add(plan, caFile.filter(file -> registry.usesTls()));
+                return Optional.of(plan.target().path());
+            }
+            changes.accept("kept " + plan.source().file() + ", which names the mirror already");
+        } catch (IOException e) {
+            warnings.accept(
+                    "kept the configuration of " + registry.name() + ", which does not use the mirror: " + reason(e));
+        }
+        return Optional.empty();
+    }
+
+    /** Repeats the set-up of the registries whose generated file no longer matches the operator's settings. Adds no registry. */
+    void refresh(MirrorSettings settings, Optional<Path> caFile) throws IOException {
+        for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
+            Registry registry = entry.getKey();
+            int port = entry.getValue();
+            if (outdated(registry, port).isPresent()) {
+                // An undo may get the lock first.
+                HostsLock.run(directory.root(), () -> outdated(registry, port).ifPresent(folder -> {
+                    if (!setUp(settings, registry, port, caFile).equals(Optional.of(folder))) {
+                        restore(folder);
+                    }
+                }));
+            }
+        }
+        throwFailures();
+    }
+
+    private Optional<Path> outdated(Registry registry, int port) {
+        return directory.current(registry).filter(path -> {
+            boolean isOwn = false;
             try {
-                HostsPlan plan = HostsPlan.of(directory, registry, port);
-                if (plan.hasMirror()) {
-                    changes.accept("kept " + plan.source().file() + ", which names the mirror already");
-                } else {
-                    add(plan, caFile.filter(file -> registry.usesTls()));
-                    used.add(plan.target().path());
-                }
+                HostsFolder folder = HostsFolder.read(path);
+                isOwn = folder.isGenerated()
+                        && !folder.isLinked()
+                        && folder.text().orElse("").contains(":" + port + "\"]" + HostsEntry.MARK)
+                        && !directory.isMountedElsewhere(registry, folder);
+                return isOwn && !HostsPlan.of(directory, registry, port).isRepeatedBy(folder);
             } catch (IOException e) {
-                warnings.accept("kept the configuration of " + registry.name() + ", which does not use the mirror: "
-                        + reason(e));
+                return isOwn;
             }
         });
-        restoreExcept(used);
     }
 
     /**
@@ -71,10 +115,40 @@ public final class ContainerdSetup {
      * @throws IOException if a folder cannot be restored, after all others have been
      */
     public void undo() throws IOException {
-        if (!restoreExcept(Set.of())) {
-            changes.accept("nothing to undo in " + directory.root());
-        }
+        HostsLock.run(directory.root(), () -> {
+            boolean hasChanged = restoreExcept(Set.of());
+            throwFailures();
+            directory.folders().forEach(this::checkUndone);
+            throwFailures();
+            if (!hasChanged) {
+                changes.accept("nothing to undo in " + directory.root());
+            }
+        });
         writer.removeRoot();
+    }
+
+    private void checkUndone(Path folder) {
+        Path file = folder.resolve(HostsFile.NAME);
+        try {
+            String text = Toml.text(file).orElse("");
+            if (HostsEntry.isIn(text)) {
+                failures.add("cannot remove the mirror from " + file + ", which is linked or invalid; edit it");
+            } else if (HostsEntry.mayBeIn(text)) {
+                warnings.accept("kept a host at 127.0.0.1 in " + file
+                        + ", which lacks the comment of --write; remove it if it is Banyan's mirror");
+            }
+        } catch (IOException e) {
+            // restore() has reported the file. Without access, it may well have the entry.
+            if (e instanceof AccessDeniedException) {
+                failures.add(reason(e));
+            }
+        }
+    }
+
+    private void throwFailures() throws IOException {
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join("; ", failures));
+        }
     }
 
     private void add(HostsPlan plan, Optional<Path> caFile) throws IOException {
@@ -83,10 +157,19 @@ public final class ContainerdSetup {
         Set<String> authorities =
                 new LinkedHashSet<>(caFile.map(this::certificates).orElse(List.of()));
         HostsFile fallback = plan.fallback(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
-        plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));
+        List<Path> named = new ArrayList<>();
+        if (plan.isGenerated()) {
+            // The fallback names them anyway, and a copy would miss their renewal.
+            named.addAll(plan.tls().authorities());
+        } else {
+            plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));
+        }
+        if (!authorities.isEmpty()) {
+            named.add(copy);
+        }
         String text = (plan.isGenerated() ? target.createdMark(fallback.text()) : "")
                 + fallback.withFirstHost(
-                        plan.entry(HostsFolder.ENTRY_MARK, authorities.isEmpty() ? List.of() : List.of(copy)));
+                        plan.entry(HostsEntry.MARK, named));
         try {
             if (writer.write(
                     target, text, String.join("", authorities), plan.source().file())) {
@@ -125,9 +208,6 @@ public final class ContainerdSetup {
             if (!used.contains(path)) {
                 hasChanged |= restore(path);
             }
-        }
-        if (!failures.isEmpty()) {
-            throw new IOException(String.join("; ", failures));
         }
         return hasChanged;
     }

@@ -48,6 +48,17 @@ record HostsDirectory(Path root) {
                 : HostsFolder.read(candidates(registry).get(0));
     }
 
+    /** Whether a file names the registry's folders below another root, so that containerd may not find this process's paths. */
+    boolean isMountedElsewhere(Registry registry, HostsFolder folder) throws IOException {
+        return HostsFile.parse(folder.path(), folder.text().orElse("")).routes(registry).stream()
+                .flatMap(route -> route.tls().paths().stream())
+                .map(Path::getParent)
+                .anyMatch(parent -> parent != null
+                        && !parent.startsWith(root)
+                        && Files.notExists(parent)
+                        && candidates(registry).stream().anyMatch(own -> parent.endsWith(root.relativize(own))));
+    }
+
     List<Path> folders() throws IOException {
         if (Files.notExists(root)) {
             return List.of();

@@ -1,5 +1,7 @@
 package dev.banyan.server.mirror;
 
+import java.util.Map;
+import java.nio.file.InvalidPathException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
@@ -46,6 +48,10 @@ record HostsFile(Path folder, String text, ObjectNode root) {
                     || listed.valueStream().anyMatch(one -> one.asText().equalsIgnoreCase(capability));
         }
 
+        boolean skipsVerification() {
+            return settings.path("skip_verify").asBoolean() && !url.startsWith("http://");
+        }
+
         TlsFiles tls() {
             return new TlsFiles(
                     elements(settings.path("ca"))
@@ -66,14 +72,48 @@ record HostsFile(Path folder, String text, ObjectNode root) {
     }
 
     static HostsFile parse(Path folder, String text) throws IOException {
-        return new HostsFile(folder, text, Toml.parse(folder.resolve(NAME), text));
+        HostsFile file = new HostsFile(folder, text, Toml.parse(folder.resolve(NAME), text));
+        try {
+            file.tables().forEach(file::absolute);
+        } catch (InvalidPathException e) {
+            throw new IOException(folder.resolve(NAME) + " has an unusable path: " + e.getReason(), e);
+        }
+        return file;
+    }
+
+    private Stream<JsonNode> tables() {
+        return Stream.concat(Stream.of(root), root.path(HOST).valueStream());
+    }
+
+    /** @throws IOException if a value makes containerd ignore the whole file */
+    void checkValues() throws IOException {
+        Optional<String> invalid = tables().flatMap(JsonNode::propertyStream)
+                .filter(entry -> !isValid(entry.getKey(), entry.getValue()))
+                .map(Map.Entry::getKey)
+                .findFirst();
+        if (invalid.isPresent()) {
+            throw new IOException(
+                    folder.resolve(NAME) + " has an invalid '" + invalid.get() + "', so containerd ignores the file");
+        }
+    }
+
+    private static boolean isValid(String key, JsonNode value) {
+        return switch (key) {
+            case "capabilities" ->
+                value.isArray()
+                        && value.valueStream().allMatch(one -> one.asText().matches("(?i)pull|resolve|push|referrers"));
+            case "skip_verify", "override_path" -> value.isBoolean();
+            case "ca", "client" -> value.isTextual() || value.isArray();
+            case "header" -> value.isObject();
+            default -> true;
+        };
     }
 
     static String header(Object url) {
         return "[host." + Toml.quoted(url) + "]";
     }
 
-    /** Without one, containerd 1.6 ignores the file and finds certificates by their extension. */
+    /** Without one, containerd 1 ignores the file and finds certificates by their extension. */
     boolean hasHostTable() {
         return root.has(HOST);
     }

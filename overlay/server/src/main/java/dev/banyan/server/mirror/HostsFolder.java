@@ -21,29 +21,25 @@ import java.util.stream.Stream;
  * @param isCreated whether the folder exists only because of Banyan
  */
 record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreated) {
-    /** Follows the header of the mirror's table. */
-    static final String ENTRY_MARK = " # added by 'banyan mirror setup' (format 1)";
-
     /** Banyan's copy of CA certificates. containerd does not load this extension by itself. */
     static final String CA_COPY = "banyan-ca.pem";
 
+    /** The next {@code hosts.toml}. The usual temporary name could be that of an operator's file. */
+    static final String DRAFT = "banyan-hosts";
+
     static final List<String> TEMPORARY_FILES =
-            List.of(HostsFile.NAME + AtomicFile.TEMPORARY_SUFFIX, CA_COPY + AtomicFile.TEMPORARY_SUFFIX);
+            List.of(DRAFT, DRAFT + AtomicFile.TEMPORARY_SUFFIX, CA_COPY + AtomicFile.TEMPORARY_SUFFIX);
 
     private static final String CREATED_MARK = "# 'banyan mirror setup' (format 1) created this ";
     private static final int CHECKSUM_CHARS = 16;
     private static final Pattern CREATED =
             Pattern.compile(Pattern.quote(CREATED_MARK) + "(directory|file|content); checksum (\\w+)\\R");
 
-    private static final String KEYS = "(?:\\R  \\w.*)*+";
-    private static final String TABLE = "\\[host\\..*]" + Pattern.quote(ENTRY_MARK) + KEYS;
-    private static final Pattern ENTRY = Pattern.compile("(?m)^" + TABLE + "\\R|\\n?^" + TABLE + "\\z");
-
     /** Earlier releases wrote whole files, which had neither a format number nor a checksum. */
     private static final String UNVERSIONED_MARK = "# Written by 'banyan mirror setup', which replaces this file.\n";
 
     private static final Pattern UNVERSIONED_ENTRY =
-            Pattern.compile("(?m)^\\[host\\.\"http://127\\.0\\.0\\.1:\\d+\"]\\R.*\\R  dial_timeout.*" + KEYS + "\\R?");
+            Pattern.compile("(?m)^\\[host\\.\"http://127\\.0\\.0\\.1:\\d+\"]\\R.*\\R  dial_timeout.*(?:\\R  \\w.*)*+\\R?");
     private static final Pattern UNVERSIONED_REST =
             Pattern.compile("server = .*\n(override_path = true\n)?(ca = \\[.*\n)?(client = \\[\\[.*\n)?\n");
 
@@ -53,7 +49,7 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
         if (text.isEmpty()) {
             return new HostsFolder(path, text, text, Files.notExists(path, LinkOption.NOFOLLOW_LINKS));
         }
-        String rest = ENTRY.matcher(text.get()).replaceAll("");
+        String rest = HostsEntry.removeFrom(text.get());
         Matcher created = CREATED.matcher(rest);
         String kind = "directory";
         boolean isEdited;
@@ -94,6 +90,11 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
 
     Path file() {
         return path.resolve(HostsFile.NAME);
+    }
+
+    /** Whether the whole file is Banyan's, or would be, and not only the mirror's entry. */
+    boolean isGenerated() {
+        return original.orElse("").isEmpty();
     }
 
     /** A link may be shared by several registries, or belong to a configuration tool. */

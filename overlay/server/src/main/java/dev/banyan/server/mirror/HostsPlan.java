@@ -20,9 +20,13 @@ import java.util.stream.Collectors;
 record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder source, HostsFile configured) {
     /** @throws IOException with the reason if the mirror cannot be added safely */
     static HostsPlan of(HostsDirectory directory, Registry registry, int port) throws IOException {
+        if (registry.name().matches("[._].*")) {
+            throw new IOException("'" + registry.name() + "' is not a host name");
+        }
         HostsFolder target = directory.target(registry);
         HostsFolder source = directory.original(registry).orElse(target);
         HostsFile configured = HostsFile.parse(source.path(), source.original().orElse(""));
+        configured.checkValues();
         HostsPlan plan = new HostsPlan(registry, port, target, source, configured);
         if (!plan.hasMirror()) {
             plan.check();
@@ -47,6 +51,12 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
             throw new IOException(source.file() + " has no [host] table, so some versions of containerd use the"
                     + " certificates beside it; name them in the file with 'ca' and 'client'");
         }
+        for (Path path : named) {
+            if (!configured.hasHostTable() && Files.notExists(path)) {
+                throw new IOException(source.file() + " names " + path + ", which does not exist here; some versions of"
+                        + " containerd ignore the file only until it has a [host] table");
+            }
+        }
     }
 
     private HostsFile.Route firstRoute() {
@@ -69,7 +79,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
 
     /** Whether the whole file is Banyan's, and not only the mirror's entry. */
     boolean isGenerated() {
-        return target.original().orElse("").isEmpty();
+        return target.isGenerated();
     }
 
     /** The operator's certificates for the server from which the node downloads. */
@@ -79,11 +89,39 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
                 : configured.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
     }
 
-    /** Whether the routes of a generated file still have all of the operator's settings. */
-    boolean isRepeatedBy(List<HostsFile.Route> routes) {
-        return configured.text().isEmpty()
-                ? routes.get(routes.size() - 1).tls().paths().containsAll(tls().paths())
-                : routes.subList(1, routes.size()).equals(configured.routes(registry));
+    /** Whether the routes of a generated file still match the operator's settings. */
+    boolean isRepeatedBy(HostsFolder generated) throws IOException {
+        String text = generated.text().orElse("");
+        List<HostsFile.Route> all = HostsFile.parse(generated.path(), text).routes(registry);
+        if (!HostsEntry.isIn(text) && configured.text().isEmpty()) {
+            // Earlier releases generated other routes.
+            return all.get(all.size() - 1).tls().paths().containsAll(tls().paths());
+        }
+        List<HostsFile.Route> routes = all.subList(1, all.size());
+        Path copy = target.path().resolve(HostsFolder.CA_COPY);
+        return routes.equals(fallback(Optional.empty()).routes(registry))
+                || routes.equals(fallback(Optional.of(copy)).routes(registry));
+    }
+
+    /** containerd's settings for the registry that the node lacks. If the registry needs them, pulls bypass the mirror. */
+    List<String> obstacles(MirrorSettings settings) {
+        List<String> found = new ArrayList<>();
+        Optional<HostsFile.Route> direct = configured.routeTo(registry);
+        String start = "images of " + registry.name() + " are not shared ";
+        if (registry.usesTls() && direct.filter(HostsFile.Route::skipsVerification).isPresent()) {
+            found.add(start + "unless the node trusts its certificate: skip_verify in " + source.file()
+                    + " does not apply to the node; add the registry's CA to banyan.origin.ca-file");
+        }
+        if (!tls().paths().isEmpty() && settings.hostsDirectory().isEmpty()) {
+            found.add(start + "unless the node has the certificates that containerd uses; set"
+                    + " banyan.mirror.hosts-directory = \"" + source.path().getParent() + "\"");
+        }
+        direct.stream()
+                .flatMap(route -> route.settings().path("header").propertyStream())
+                .filter(header -> !header.getKey().equalsIgnoreCase("Authorization"))
+                .forEach(header -> found.add(start + "if it requires the header " + header.getKey() + " of "
+                        + source.file() + ", which the node does not send"));
+        return found;
     }
 
     /** What the operator must know about the result. */
@@ -92,7 +130,7 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         if (configured.text().isEmpty()) {
             if (!tls().paths().isEmpty()) {
                 notes.add("it names the certificates in " + source.path()
-                        + "; repeat the set-up after adding or removing one");
+                        + "; repeat the set-up after adding, renaming or removing one");
             }
             return notes;
         }
@@ -122,10 +160,8 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         TlsFiles all =
                 registry.usesTls() ? tls().and(new TlsFiles(caFile.stream().toList(), List.of())) : TlsFiles.NONE;
         if (registry.isAtItsName() && registry.base().getRawPath().isEmpty()) {
-            // containerd skips verification for a local registry unless the server is named.
-            boolean isLocal = registry.usesTls()
-                    && MirrorHandler.isLoopback(registry.name())
-                    && all.paths().isEmpty();
+            // containerd skips verification or TLS for a local registry unless the server is named.
+            boolean isLocal = registry.usesTls() && MirrorHandler.isLoopback(registry.name());
             return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n") + certificates(tls().and(all), "")
                     + "\n";
         }

@@ -1,5 +1,11 @@
 package dev.banyan.server.mirror;
 
+import java.util.Objects;
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.FileSystemException;
 import dev.banyan.overlay.durable.AtomicFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would hide other
- * folders, so folders appear and disappear by renaming; a CA file exists for as long as it is named. Blocking; one writer at a time.
+ * folders, so folders appear and disappear by renaming; a CA file exists for as long as it is named. Blocking; needs the {@link HostsLock}.
  */
 record HostsWriter(Path root, AtomicFile.Opener opener) {
     /** No registry has this name. */
@@ -31,21 +37,29 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         boolean isNew = Files.notExists(folder.path());
         Path place = isNew ? root.resolve(STAGING) : folder.path();
         if (isNew) {
-            create(root);
             discardStaging();
-            at(place).createDirectories();
+            // The model's directory may be all that protects its passwords.
+            Path like = Objects.requireNonNull(model.getParent());
+            at(place)
+                    .withSetup(Files.exists(model) ? created -> copyAccess(like, created) : HostsWriter::makeReadable)
+                    .createDirectories();
         }
         Path copy = place.resolve(HostsFolder.CA_COPY);
         boolean hasNewCopy = !authorities.isEmpty()
-                && !(Files.exists(copy) && Files.readString(copy).equals(authorities));
+                && !(Files.isRegularFile(copy, LinkOption.NOFOLLOW_LINKS)
+                        && Files.size(copy) == authorities.length()
+                        && Files.readString(copy, StandardCharsets.ISO_8859_1).equals(authorities));
         if (hasNewCopy) {
-            at(copy).write(authorities);
+            at(copy).withSetup(HostsWriter::makeReadable).write(authorities);
         }
         boolean hasNewText = !folder.text().equals(Optional.of(text));
         if (hasNewText) {
-            at(place.resolve(HostsFile.NAME))
-                    .withSetup(created -> copyAccess(model, created))
+            Path draft = place.resolve(HostsFolder.DRAFT);
+            at(draft)
+                    .withPermissions("rw-------")
+                    .withSetup(Files.exists(model) ? created -> copyAccess(model, created) : HostsWriter::makeReadable)
                     .write(text);
+            at(place.resolve(HostsFile.NAME)).moveFrom(draft);
         }
         if (isNew) {
             at(folder.path()).moveFrom(place);
@@ -78,8 +92,9 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         if (!text.contains(HostsFolder.CA_COPY)) {
             at(folder.path().resolve(HostsFolder.CA_COPY)).delete();
         }
-        at(folder.path().resolve(HostsFolder.CA_COPY + AtomicFile.TEMPORARY_SUFFIX))
-                .delete();
+        for (String name : HostsFolder.TEMPORARY_FILES) {
+            at(folder.path().resolve(name)).delete();
+        }
     }
 
     /** Removes what an interrupted run has left. */
@@ -102,9 +117,11 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         }
     }
 
-    private void create(Path directory) throws IOException {
-        at(directory)
-                .withSetup(created -> at(created.resolve(CREATED)).write(""))
+    void createRoot() throws IOException {
+        at(root).withSetup(created -> {
+                    makeReadable(created);
+                    at(created.resolve(CREATED)).write("");
+                })
                 .createDirectories();
     }
 
@@ -114,14 +131,35 @@ record HostsWriter(Path root, AtomicFile.Opener opener) {
         }
     }
 
-    private static void copyAccess(Path model, Path file) throws IOException {
-        PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
-        if (view != null && Files.exists(model)) {
-            PosixFileAttributes wanted = Files.readAttributes(model, PosixFileAttributes.class);
-            view.setPermissions(wanted.permissions());
+    /** Overrides the umask, because an unprivileged client fails on a file that it cannot read. */
+    private static void makeReadable(Path path) throws IOException {
+        PosixFileAttributeView view = access(path);
+        if (view != null) {
+            view.setPermissions(PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwxr-xr-x" : "rw-r--r--"));
+        }
+    }
+
+    private static void copyAccess(Path model, Path path) throws IOException {
+        PosixFileAttributeView view = access(path);
+        if (view == null) {
+            return;
+        }
+        PosixFileAttributes wanted = Files.readAttributes(model, PosixFileAttributes.class);
+        try {
             view.setGroup(wanted.group());
             view.setOwner(wanted.owner());
+        } catch (FileSystemException e) {
+            // A container lacks the capability. Nobody loses read access if everybody has it.
+            if (!wanted.permissions().contains(PosixFilePermission.OTHERS_READ)) {
+                throw e;
+            }
         }
+        view.setPermissions(wanted.permissions());
+    }
+
+    /** The owner of a folder could replace a new file with a link. */
+    private static @Nullable PosixFileAttributeView access(Path path) {
+        return Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
     }
 
     private AtomicFile at(Path path) {

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.nio.file.AccessDeniedException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,7 +21,7 @@ public final class RuntimeSurvey {
         BYPASSES,
         /** The set-up was attempted, but is wrong. */
         BROKEN,
-        /** The configuration is not visible to this process. */
+        /** The configuration is not visible to this process, or its effect depends on the registry. */
         UNKNOWN
     }
 
@@ -30,6 +31,8 @@ public final class RuntimeSurvey {
     private interface Part {
         void examine() throws IOException;
     }
+
+    private static final String CONTAINERD_CONFIG = "etc/containerd/config.toml";
 
     private final MirrorSettings settings;
     private final Path root;
@@ -51,6 +54,22 @@ public final class RuntimeSurvey {
         return List.copyOf(survey.observations);
     }
 
+    /** Returns a warning if this machine's containerd is visibly not configured to read a hosts directory. */
+    public static Optional<String> unread(Path directory, Path root) {
+        Path file = root.resolve(CONTAINERD_CONFIG);
+        try {
+            ContainerdConfig config = ContainerdConfig.read(root, file);
+            Path used = config.hostsDirectory(root);
+            if (Files.notExists(file) || !config.hasCri() || (Files.exists(used) && Files.isSameFile(used, directory))) {
+                return Optional.empty();
+            }
+            return Optional.of("Kubernetes may not read " + directory + ": config_path in " + file + " is "
+                    + (config.configPath().isEmpty() ? "not set" : config.configPath()));
+        } catch (IOException e) {
+            return Optional.of("cannot check containerd's config_path: " + ContainerdSetup.reason(e));
+        }
+    }
+
     private void examine(String runtime, Part part) {
         try {
             part.examine();
@@ -69,7 +88,7 @@ public final class RuntimeSurvey {
     }
 
     private void containerd() throws IOException {
-        Path file = root.resolve("etc/containerd/config.toml");
+        Path file = root.resolve(CONTAINERD_CONFIG);
         Optional<Path> declared = settings.hostsDirectory();
         boolean servesOnlyDocker = isInstalled("dockerd") && !isInstalled("kubelet");
         boolean isVisible = (Files.exists(file) || isInstalled("containerd")) && !servesOnlyDocker;
@@ -82,9 +101,14 @@ public final class RuntimeSurvey {
                     bypass,
                     "containerd may bypass the mirror: " + file
                             + " has no config_path, which containerd 1 needs; set it"
-                            + " to /etc/containerd/certs.d in the registry section of the CRI plugin, and restart containerd");
+                            + " to /etc/containerd/certs.d in the registry section of the CRI plugin, move any"
+ + " registry.mirrors and TLS settings from there into that directory, and restart containerd");
         } else {
-            hosts(root.resolve(config.configPath().replaceAll("^/+|:.*", "")), bypass);
+            if (config.configPath().contains(":")) {
+                add(Kind.UNKNOWN, "some versions of containerd 2 bypass the mirror, because config_path in " + file
+                        + " is a list; name one directory");
+            }
+            hosts(config.hostsDirectory(root), bypass);
         }
     }
 
@@ -97,9 +121,29 @@ public final class RuntimeSurvey {
     private void hosts(HostsDirectory directory, Registry registry, int port, Kind bypass) throws IOException {
         Optional<Path> current = directory.current(registry);
         HostsFolder folder = current.isPresent() ? HostsFolder.read(current.get()) : directory.target(registry);
-        List<HostsFile.Route> routes =
-                HostsFile.parse(folder.path(), folder.text().orElse("")).routes(registry);
+        List<HostsFile.Route> routes;
+        try {
+            HostsFile file = HostsFile.parse(folder.path(), folder.text().orElse(""));
+            file.checkValues();
+            routes = file.routes(registry);
+        } catch (IOException e) {
+            add(bypass, "containerd bypasses the mirror for " + registry.name() + ": " + e.getMessage());
+            return;
+        }
         String advice = "; run 'banyan mirror setup containerd --write " + directory.root() + "'";
+        boolean isOutdated = folder.isGenerated();
+        try {
+            HostsPlan plan = HostsPlan.of(directory, registry, port);
+            plan.obstacles(settings).forEach(text -> add(Kind.UNKNOWN, text));
+            isOutdated = isOutdated && !plan.isRepeatedBy(folder);
+            if (plan.hasMirror() && !folder.isGenerated()) {
+                advice = "; edit that file";
+            }
+        } catch (AccessDeniedException e) {
+            throw e;
+        } catch (IOException e) {
+            advice += " after resolving this: " + ContainerdSetup.reason(e);
+        }
         if (portsOf(registry, port).noneMatch(own -> routes.get(0).leadsTo(HttpUrl.parse("http://127.0.0.1:" + own)))) {
             add(
                     bypass,
@@ -113,16 +157,18 @@ public final class RuntimeSurvey {
         }
         add(Kind.USES, "containerd");
         // Other paths may exist on the host only.
-        routes.stream()
+        List<Path> missing = routes.stream()
                 .flatMap(route -> route.tls().paths().stream())
                 .filter(path -> path.startsWith(directory.root()) && Files.notExists(path))
                 .distinct()
-                .forEach(path -> add(
-                        Kind.BROKEN,
-                        "containerd cannot pull from " + registry.name() + ": " + folder.file() + " names " + path
-                                + ", which does not exist" + advice));
-        if (folder.original().orElse("").isEmpty()
-                && !HostsPlan.of(directory, registry, port).isRepeatedBy(routes)) {
+                .toList();
+        for (Path path : missing) {
+            add(
+                    Kind.BROKEN,
+                    "containerd cannot pull from " + registry.name() + ": " + folder.file() + " names " + path
+                            + ", which does not exist" + advice);
+        }
+        if (isOutdated && missing.isEmpty()) {
             add(Kind.BROKEN, folder.file() + " hides other settings or certificates of " + registry.name() + advice);
         }
     }

@@ -1,5 +1,8 @@
 package dev.banyan.server.doctor;
 
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import dev.banyan.server.mirror.RuntimeSurvey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -99,5 +102,35 @@ class MirrorCheckTest {
                 "etc/containers/registries.conf",
                 "[[registry]]\nlocation = 'docker.io'\n[[registry.mirror]]\nlocation = '127.0.0.1:5001'");
         assertThat(findings()).isEmpty();
+    }
+
+    @Test
+    void settingsThatTheNodeLacksOrContainerdRejectsAreNamed() throws IOException {
+        put("etc/containerd/config.toml", "[plugins.cri.registry]\nconfig_path = '/hosts'");
+        Path file = put("hosts/docker.io/hosts.toml", "skip_verify = true\nca = '/ca.pem'\nheader.x-key = 'secret'\n[host]");
+        write("");
+        assertThat(findings()).contains("skip_verify", "hosts-directory", "x-key").doesNotContain("secret", "PROBLEM");
+        Files.writeString(file, Files.readString(file).replace("true", "'yes'"));
+        assertThat(findings()).contains("PROBLEM", "containerd ignores the file");
+        Files.writeString(file, "server = 'https://cache.test'");
+        assertThat(findings()).contains("PROBLEM", "docker.io=https://cache.test");
+    }
+
+    @Test
+    void aDirectoryThatContainerdDoesNotReadIsNamed() throws IOException {
+        write("");
+        Path hosts = root.resolve("hosts");
+        assertThat(RuntimeSurvey.unread(hosts, root)).isEmpty();
+        put("etc/containerd/config.toml", "version = 2");
+        assertThat(RuntimeSurvey.unread(hosts, root).orElseThrow()).endsWith("not set");
+        put("etc/containerd/config.toml", "[plugins.cri.registry]\nconfig_path = '/hosts/'");
+        assertThat(RuntimeSurvey.unread(hosts, root)).isEmpty();
+    }
+
+    @Test
+    void aPortThatNeverRespondsIsAProblem() throws IOException {
+        try (ServerSocket paused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(MirrorCheck.unresponsive(paused.getLocalPort(), 1).orElseThrow().text()).contains("pulls hang");
+        }
     }
 }

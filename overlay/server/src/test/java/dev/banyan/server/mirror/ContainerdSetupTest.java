@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
@@ -167,6 +168,10 @@ class ContainerdSetupTest {
                 "server = 'https://cache.test'",
                 "capabilities = ['push']",
                 "not toml",
+                "skip_verify = 'true'",
+                "[host.a]\ncapabilities = ['pul']",
+                "ca = 'missing.pem'",
+                "ca = \"\\u0000\"",
                 "host = { a = {} }",
                 "[host.'http://localhost:5050']"
             })
@@ -318,5 +323,125 @@ class ContainerdSetupTest {
             setup().undo();
             assertThat(snapshot()).isEqualTo(before);
         }
+    }
+
+    private void refresh() throws IOException {
+        setup().refresh(settings(REGISTRY.name()), caFile);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"r.test_5000_", "r.test:5000", "_default"})
+    void aRefreshFollowsAddedRenamedAndRemovedCertificates(String folder) throws IOException {
+        write();
+        Path added = put(folder + "/ca.crt", "");
+        refresh();
+        assertThat(routes()).hasSize(2).allMatch(route -> route.tls().paths().equals(List.of(added)));
+        Path renamed = Files.move(added, added.resolveSibling("new.crt"));
+        refresh();
+        assertThat(routes()).hasSize(2).allMatch(route -> route.tls().paths().equals(List.of(renamed)));
+        Files.delete(renamed);
+        refresh();
+        assertThat(routes()).hasSize(2).allMatch(route -> route.tls().paths().isEmpty());
+        said.clear();
+        refresh();
+        assertThat(said).isEmpty();
+    }
+
+    @Test
+    void aRefreshFollowsTheDefaultsButNeverAddsTheMirror() throws IOException {
+        Path defaults = put("_default/hosts.toml", COMPANY);
+        write();
+        Files.delete(defaults);
+        refresh();
+        assertThat(routes()).extracting(HostsFile.Route::url).containsExactly(MIRROR, "https://r.test:5000");
+        Files.writeString(defaults, "server = 'https://cache.test'");
+        refresh();
+        assertThat(routes()).extracting(HostsFile.Route::url).containsExactly("https://cache.test");
+        Files.delete(defaults);
+        refresh();
+        assertThat(root.toFile().list()).containsExactly("_default");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "\n  |\n",
+                "\n  |\n\t",
+                "\n  |\n\n  # why\n    ",
+                "[host.\"http:|  [host.\"http:",
+                "\"resolve\"]|\n\"resolve\",\n]",
+                "\"1s\"|\"1s\"\n[host.\"" + MIRROR + "\".header]\nx = '['"
+            })
+    void undoRemovesAllOfAReformattedEntry(String edit) throws IOException {
+        Path file = put(OWN, "[host.b]\n");
+        write();
+        String[] parts = edit.split("\\|", -1);
+        put(OWN, Files.readString(file).replace(parts[0], parts[1]));
+        setup().undo();
+        assertThat(file).hasContent("[host.b]\n");
+    }
+
+    @Test
+    void undoReportsAnEntryThatRemains() throws IOException {
+        write();
+        String text = Files.readString(root.resolve(OWN));
+        put(OWN, text + "not toml");
+        assertThatThrownBy(setup()::undo).hasMessageContaining("cannot remove the mirror");
+        put(OWN, text.replaceAll("#.*", ""));
+        setup().undo();
+        assertThat(said).anyMatch(line -> line.startsWith("kept a host at 127.0.0.1"));
+    }
+
+    @Test
+    void unusableFilesAndNamesDoNotAffectOtherRegistries(@TempDir Path etc) throws IOException {
+        root = etc.resolve("certs.d");
+        put("a.test/hosts.toml", "not toml");
+        put("b.test/hosts.toml/file", "");
+        put("c.test", "");
+        setup().write(settings(String.join("\",\"", "..=r.test", "a.test", "b.test", "c.test", REGISTRY.name())), caFile);
+        assertThat(routes().get(0).url()).isEqualTo(MIRROR);
+        assertThat(etc.toFile().list()).containsExactly("certs.d");
+    }
+
+    @Test
+    void theOperatorsDraftIsKept() throws IOException {
+        put(OWN + ".new", "draft");
+        Map<Path, String> before = snapshot();
+        write();
+        assertIdempotentAndUndoneTo(before);
+    }
+
+    @Test
+    void aCopyOfPrivateDefaultsIsPrivate() throws IOException {
+        put("_default/hosts.toml", COMPANY);
+        Files.setPosixFilePermissions(root.resolve("_default"), PosixFilePermissions.fromString("rwx------"));
+        write();
+        assertThat(snapshot()).containsEntry(root.resolve("r.test_5000_"), "rwx------");
+    }
+
+    @Test
+    void aLocalRegistryKeepsContainerdsChoiceOfProtocol(@TempDir Path pod) throws Exception {
+        useCaFile(pod);
+        setup().write(settings("localhost:5000"), caFile);
+        assertThat(root.resolve("localhost_5000_/hosts.toml")).content().doesNotContain("server =");
+    }
+
+    @Test
+    void skipVerifyIsReportedAndNotExtendedToTheMirror() throws IOException {
+        put(OWN, "skip_verify = true\n[host]\n");
+        write();
+        assertThat(String.join("\n", said)).contains("not shared", "skip_verify", "banyan.origin.ca-file");
+        assertThat(routes().get(0).settings().has("skip_verify")).isFalse();
+    }
+
+    @Test
+    void aRefreshThroughAnotherMountPointKeepsThePaths(@TempDir Path machine) throws IOException {
+        root = machine.resolve("host");
+        put("r.test:5000/ca.crt", "");
+        write();
+        root = Files.move(root, machine.resolve("container"));
+        Map<Path, String> before = snapshot();
+        refresh();
+        assertThat(snapshot()).isEqualTo(before);
     }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import dev.banyan.server.mirror.RuntimeSurvey;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
@@ -93,6 +94,7 @@ public final class MirrorCommand {
             ClientSetup.of(client, settings, caFile, Path.of("/etc")).forEach(console::print);
         } else if (client == ClientSetup.Client.CONTAINERD) {
             change(directory, setup -> setup.write(settings, caFile));
+            RuntimeSurvey.unread(directory, Path.of("/")).ifPresent(console::error);
         } else {
             throw new CommandFailedException(
                     "--write is supported only for containerd, whose mirrors have files of their own", ExitCode.USAGE);
@@ -104,6 +106,9 @@ public final class MirrorCommand {
     }
 
     private void change(Path directory, Change change) {
+        if (directory.toString().isEmpty()) {
+            throw new CommandFailedException("DIR is empty; name containerd's config_path", ExitCode.USAGE);
+        }
         try {
             change.apply(new ContainerdSetup(directory, console::print, console::error));
         } catch (IOException e) {
