@@ -104,8 +104,8 @@ abstract class ImagePullFixture {
     static List<String> sentBlobs(Path log) throws IOException {
         return Files.readAllLines(log).stream()
                 .filter(line -> line.contains("\"GET /v2/team/app/blobs/"))
-                // The check of a client's access reads one byte.
-                .filter(line -> !line.contains("\" 206 1 "))
+                // The check of a client's access reads one byte, or none if it is conditional.
+                .filter(line -> !line.contains("\" 206 1 ") && !line.contains("\" 304 0 "))
                 .map(line -> line.replaceAll(".*/blobs/(\\S+) .*", "$1"))
                 .toList();
     }
