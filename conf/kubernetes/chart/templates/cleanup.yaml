@@ -56,11 +56,11 @@ spec:
             - sh
             - -ec
             - |
+              rm -rf /var/lib/banyan/state/content
               {{- if .Values.containerd.configure }}
               # A pod that was crashing has not run its preStop hook.
               banyan mirror setup containerd --undo "$0"
               {{- end }}
-              rm -rf /var/lib/banyan/state/content
             - {{ quote .Values.containerd.configPath }}
           volumeMounts:
             - { name: data, mountPath: /var/lib/banyan }

@@ -33,7 +33,7 @@ class ManualReferencesTest {
 
     /** Names that only look like settings. */
     private static final Set<String> OTHER_NAMES =
-            Set.of("banyan.yaml", "banyan.members", "banyan.enabled", "banyan.auto-join", "banyan.auto-join-timeout");
+            Set.of("banyan.yaml", "banyan.shaded", "banyan.members", "banyan.enabled", "banyan.auto-join", "banyan.auto-join-timeout");
 
     /** @param anchor empty for a link to a whole file */
     private record Link(Path target, String anchor) {

@@ -459,7 +459,7 @@ public final class LinkService implements AutoCloseable {
                 call.listener(),
                 reason,
                 "cannot connect to " + (peer.equals(LinkKind.Mail.ANY_NODE) ? "" : peer + " at ") + address + ": "
-                        + (cause == null ? "this node has stopped" : cause.getMessage()),
+                        + (cause == null ? "this node has stopped" : SocketErrors.describe(cause)),
                 reason == LinkReason.CONNECTION_REFUSED);
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import java.net.NoRouteToHostException;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.Errors.NativeIoException;
@@ -35,5 +36,10 @@ final class SocketErrors {
         return !text.contains(NATIVE)
                 || text.contains(Errors.newIOException("", Errors.ERROR_ECONNREFUSED_NEGATIVE)
                         .getMessage());
+    }
+
+    /** Netty's native transport reports an unreachable host without a message. */
+    static String describe(Throwable cause) {
+        return cause instanceof NoRouteToHostException ? "no route to host" : String.valueOf(cause.getMessage());
     }
 }

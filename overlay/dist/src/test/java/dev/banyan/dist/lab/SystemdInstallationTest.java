@@ -56,12 +56,13 @@ class SystemdInstallationTest {
     }
 
     private static void upgradeAndPurge(Machine machine, String file) {
-        String unchanged = "sha256sum /etc/banyan/*; systemctl show -P MainPID banyan";
+        String unchanged = "sha256sum /etc/banyan/node.conf /etc/banyan/wan.conf; systemctl show -P MainPID banyan";
         String before = machine.run(unchanged);
 
         machine.run("apt-get install -y " + file);
 
         assertThat(machine.run(unchanged)).isEqualTo(before);
+        machine.run("cmp /etc/banyan/lan.conf /usr/share/banyan/defaults/lan.conf");
         machine.run("systemctl reload banyan && systemctl restart banyan && " + HEALTH);
         machine.run("apt-get remove -y banyan && grep first /etc/banyan/node.conf");
         machine.run("apt-get purge -y banyan && test ! -e /etc/banyan");
@@ -88,9 +89,9 @@ class SystemdInstallationTest {
 
     private static void setUp(Machine machine, String command) throws IOException {
         machine.write("/etc/systemd/system/banyan.service", GuideText.block("install", "[Service]"));
-        machine.run("set -e; useradd -r banyan; chown -R banyan: /opt/banyan-*; umask 077; " + command
+        machine.run("set -e; " + GuideText.block("install", "useradd") + "\numask 077; " + command
                 + "; systemctl enable --now banyan; " + HEALTH);
-        assertThat(machine.run("cd /; sudo -u banyan find /opt/banyan-* ! -readable -o -type d ! -writable"))
+        assertThat(machine.run("cd /; sudo -u banyan find /opt/banyan-* ! -readable -o -path '*/data*' -type d ! -writable"))
                 .isEmpty();
     }
 }

@@ -79,6 +79,20 @@ class SystemdServiceTest {
     }
 
     @Test
+ void onlyAFrozenNodeIsReplacedByTheWatchdog() throws IOException {
+ first.write("/etc/systemd/system/banyan.service.d/watchdog.conf", "[Service]\nWatchdogSec=20s\n");
+ first.run("systemctl daemon-reload && " + START);
+ String notified = "systemctl show -P WatchdogTimestampMonotonic banyan";
+ String restarts = "systemctl show -P NRestarts banyan";
+ first.awaitSuccess("test $(" + notified + ") -gt " + first.run(notified));
+ assertThat(first.run(restarts)).isEqualTo("0");
+
+ first.run("systemctl kill --kill-who main -s STOP banyan");
+
+ first.awaitSuccess(restarts + " | grep -x 1 && " + HEALTH);
+ }
+
+@Test
     void aHostWhoseSeedsAreDownReportsThatFinishesItsBootAndJoinsLater() throws IOException {
         join();
         first.run("systemctl stop banyan");
@@ -90,7 +104,8 @@ class SystemdServiceTest {
                 .contains("10.29.0.1");
 
         web.reboot();
-        web.awaitSuccess("systemctl is-active banyan");
+        web.awaitSuccess(STATUS + " | grep 'not ready:'");
+        assertThat(fails(web, "systemctl is-active banyan")).contains("activating");
         assertThat(web.run(STATUS)).contains("not ready");
         first.run(START);
 
@@ -141,7 +156,7 @@ class SystemdServiceTest {
         first.run(START + " && banyan token create -q >/share/token && " + GuideText.block("join", "ca backup"));
         first.run(WIPE);
 
-        first.run("set -e; umask 077; " + GuideText.block("join", "ca restore"));
+        first.run("set -e; umask 077; " + GuideText.block("join", "ca restore").replace("ca restore", "ca restore --with-tokens"));
 
         assertThat(first.run(FOREIGN_FILES)).isEmpty();
         web.run("banyan join --token-file /share/token && " + START + " && " + HEALTH);

@@ -42,7 +42,7 @@ final class IssuerPod {
                     || secret(pod.core()).ca().isPresent()) {
                 return Optional.of("the issuer's volume is empty; restore it with 'kubectl -n " + pod.namespace()
                         + " exec -i " + pod.name()
-                        + " -c prepare -- banyan ca restore - <BACKUP'. To start a new cluster instead, uninstall the chart, delete any token"
+                        + " -c prepare -- banyan ca restore --with-tokens - <BACKUP'. To start a new cluster instead, uninstall the chart, delete any token"
                         + " Secrets of your own, and install it without core.awaitRestore");
             }
             initialise();

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.kubernetes;
 
+import java.nio.file.Files;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.security.Certificates;
@@ -55,6 +56,8 @@ final class JoiningPod {
                             "waiting for your token Secret, because this installation does not create tokens; see the value tokenSecret");
         }
         if (hasJoined && isForeign(token.get(), secret.ca())) {
+ if (Files.exists(pod.state().resolveSibling("node.conf"))) {
+ return Optional.of("the volume belongs to a node that was set up outside Kubernetes; choose another edge.hostPath"); }
             new IdentityReset(pod.config()).run(Console.silent());
             console.print("deleted the identity of another cluster in " + pod.state() + "; the node joins again");
         }

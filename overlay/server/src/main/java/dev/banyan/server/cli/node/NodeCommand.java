@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.node;
 
+import dev.banyan.server.service.Watchdog;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
@@ -170,8 +171,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
 
     @Override
     public void run() {
-        try {
-            runNode();
+        try (Watchdog ignored = new Watchdog(System.getenv())) { runNode();
         } catch (RuntimeException e) {
             report.failed(e);
             throw e;
