@@ -1,5 +1,7 @@
 package dev.banyan.server.mirror;
 
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.util.List;
 
@@ -11,15 +13,40 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
     /** A proxy on another machine cannot reach the mirror. */
     private static final String NO_PROXY = "export no_proxy=\"127.0.0.1,${no_proxy:-${NO_PROXY:-localhost}}\"";
 
+    /** What an origin serves, as far as the words in its URL tell. */
+    private enum Kind {
+        HUB("huggingface\\w*|hf"),
+        PYTHON("pypi|python\\w*|devpi|simple|whl"),
+        NPM("npm\\w*|yarnpkg|verdaccio"),
+        APT("apt|deb|debian|ubuntu"),
+        MAVEN("maven2?");
+
+        private final Pattern words;
+
+        Kind(String words) {
+            this.words = Pattern.compile("(?i)\\b(" + words + ")\\b");
+        }
+
+        boolean isNamedBy(MirroredOrigin origin) {
+            return words.matcher(origin.base()).find();
+        }
+    }
+
+    /** A shell that runs the snippets of all origins keeps the last value, and the client would send its token to that origin. */
+    private List<String> ifServes(Kind kind, String variables, List<String> snippet) {
+        boolean isOther = !kind.isNamedBy(origin) && Stream.of(Kind.values()).anyMatch(other -> other.isNamedBy(origin));
+        return isOther
+                ? List.of("# " + origin.base() + " seems to be for another client. If not: export " + variables)
+                : snippet;
+    }
+
     private String mirror() {
         return "http://127.0.0.1:" + port;
     }
 
     List<String> huggingFace() {
-        return List.of(
-                "# If the hub is " + origin.base() + ":",
-                "export HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1",
-                NO_PROXY);
+        String variables = "HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1";
+        return ifServes(Kind.HUB, variables, List.of("# If the hub is " + origin.base() + ":", "export " + variables, NO_PROXY));
     }
 
     List<String> apt() {
@@ -27,6 +54,8 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
                 "# To use the mirror for the sources of " + origin.base() + ", run as root:",
                 "#   echo 'Acquire::http::Proxy::127.0.0.1 \"DIRECT\";' > /etc/apt/apt.conf.d/50banyan-mirror",
                 "#   " + replaceInSources(origin.base(), mirror()),
+                "#   grep -Rlw --include='*.list' --include='*.sources' " + mirror()
+                        + " /etc/apt || echo 'no source has this URL; compare http and https, the host and the path' >&2",
                 "# To undo that: " + replaceInSources(mirror(), origin.base()),
                 "# A new source has this form:",
                 "deb " + mirror() + " SUITE COMPONENT",
@@ -35,9 +64,9 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
 
     /** Matches whole path segments, so that a mirror of /debian leaves /debian-security alone. */
     private static String replaceInSources(String from, String to) {
-        String script = "s#(\\s|URIs:)" + from.replaceAll("[.\\[$()*+]", "\\\\$0") + "(/|\\s|$)#\\1"
+        String script = "s#(^|\\s|URIs:)" + from.replaceAll("[.\\[$()*+]", "\\\\$0") + "(/|\\s|$)#\\1"
                 + to.replace("&", "\\&") + "\\2#g";
-        return "find /etc/apt/sources.list* \\( -name '*.list' -o -name '*.sources' \\) -exec sed -i --follow-symlinks -E '"
+        return "find /etc/apt \\( -name '*.list' -o -name '*.sources' \\) -exec sed -i --follow-symlinks -E '"
                 + script.replace("'", "'\\''") + "' {} +";
     }
 
@@ -62,25 +91,34 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
         if (origin.base().equals(PYPI_FILES)) {
             return List.of("# " + PYPI_FILES + " needs no set-up: the index links to " + mirror() + ".");
         }
-        String path = origin.base().matches(".*/\\+?simple") ? "/" : "/simple/";
-        return List.of(
+        String path = origin.base().matches(".*/(\\+?simple|whl(/.+)?)") ? "/" : "/simple/";
+        String variables = "PIP_INDEX_URL=" + mirror() + path;
+        List<String> snippet = List.of(
                 "# If the index is " + origin.base() + path + ":",
-                "export PIP_INDEX_URL=" + mirror() + path,
+                "export " + variables,
                 NO_PROXY,
                 (origin.base() + "/").startsWith(PYPI + "/")
                         ? "# Its files are shared only if banyan.mirror.http also has a port for " + PYPI_FILES + "."
                         : "# Files outside " + origin.base()
                                 + " are shared only if banyan.mirror.http also has a port for them.");
+        return ifServes(Kind.PYTHON, variables, snippet);
     }
 
     List<String> npm() {
+        String registry = "npm_config_registry=" + mirror() + "/";
+        String login = "# For a login, add to ~/.npmrc: //127.0.0.1:" + port + "/:_authToken=TOKEN";
+        if (origin.base().equals(PackageIndex.NPM_REGISTRY)) {
+            return List.of("# If the registry is " + origin.base() + ":", "export " + registry, NO_PROXY, login);
+        }
         HttpUrl url = HttpUrl.parse(origin.base());
-        return List.of(
+        String variables = registry + " npm_config_omit_lockfile_registry_resolved=true";
+        List<String> snippet = List.of(
                 "# If the registry is " + origin.base() + " (the second variable keeps the mirror out of lock files):",
-                "export npm_config_registry=" + mirror() + "/ npm_config_omit_lockfile_registry_resolved=true",
+                "export " + variables,
                 NO_PROXY,
                 "# If a lock file has URLs of this registry: export npm_config_replace_registry_host="
                         + (url.path().equals("/") ? url.host() : origin.base()),
-                "# For a login, add to ~/.npmrc: //127.0.0.1:" + port + "/:_authToken=TOKEN");
+                login);
+        return ifServes(Kind.NPM, variables, snippet);
     }
 }

@@ -43,7 +43,10 @@ final class MirroredRequest {
     /** The group supplies content of unknown length only when it is complete, but clients wait as little as 10 s for the header. */
     private static final Duration UNSIZED_WAIT = Duration.ofSeconds(5);
 
-    /** A resumed download. Other ranges start no download, so that reading a file's index does not download the whole file. */
+    /** A shorter range is not worth a wait for the shared download. */
+    private static final int AWAITED_BYTES_MIN = 512 * 1024;
+
+    /** A resumed download. */
     private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
 
     private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).request());
@@ -51,6 +54,8 @@ final class MirroredRequest {
     /** Other errors can be a reaction to the probe's range, so the client's own request follows them. */
     private static final Set<Integer> FINAL_STATUSES =
             Set.of(Status.NOT_MODIFIED, Status.UNAUTHORIZED, Status.NOT_FOUND, Status.TOO_MANY_REQUESTS);
+
+    private static final RangeDemand DEMAND = new RangeDemand();
 
     private final HttpExchange exchange;
     private final HttpMirrorHandler mirror;
@@ -216,31 +221,79 @@ final class MirroredRequest {
                 && offered.bytes() >= SHARED_BYTES_MIN;
     }
 
-    private boolean isWorthFetching(ResponseHead head, OriginContent offered, String key) {
-        long bytes = offered.representation().length().orElse(Long.MAX_VALUE);
-        ByteRange range = response.range(head, bytes).orElse(new ByteRange(0, bytes));
-        return range.isSatisfiable()
-                && (readsToEnd()
-                        || range.bytes() == bytes
-                        || new CacheEntries(mirror.group().get()).holds(key));
+    private RangeDemand.OfFile recordDemand(String key, ByteRange range, long bytes) {
+        String client = exchange.headers("User-Agent") + " at " + exchange.headers("Host");
+        RangeDemand.OfFile demand = DEMAND.of(client, key, bytes, System.nanoTime());
+        // Clients that seek, such as media players, request open ranges and abandon them.
+        if (exchange.header("Range").isEmpty() || !readsToEnd()) {
+            demand.add(range);
+        }
+        return demand;
+    }
+
+    private boolean isWorthFetching(OriginContent offered, String key, ByteRange range, RangeDemand.OfFile demand)
+            throws InterruptedException {
+        return readsToEnd()
+                || range.bytes() == offered.representation().length().orElse(Long.MAX_VALUE)
+                || new CacheEntries(mirror.group().get()).holds(key)
+                || (demand.isWhole() && fitsIntoCache(offered))
+                || isWorthAwaiting(offered, range, demand);
+    }
+
+    private boolean fitsIntoCache(OriginContent offered) {
+        return mirror.resources()
+                .store()
+                .filter(cache -> cache.space().accepts(offered.bytes()))
+                .isPresent();
+    }
+
+    /** Segments of content that is identified by a digest are read from the start of the file, whatever the range. */
+    private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.OfFile demand)
+            throws InterruptedException {
+        return range.bytes() >= AWAITED_BYTES_MIN
+                && (fitsIntoCache(offered) || offered.representation().digest().isEmpty())
+                && demand.awaitWhole(System.nanoTime());
+    }
+
+    private byte[] requestLead(long from) throws IOException {
+        ByteRange lead = new ByteRange(from, from + AwaitedRange.LEAD_BYTES);
+        try (OriginAnswer answer = origin.send(request, "GET", Map.of("Range", lead.request()))) {
+            if (answer.status() != Status.PARTIAL_CONTENT
+                    || !answer.header("Content-Range").orElse("").startsWith("bytes " + from + "-")) {
+                throw new IOException("the shared download has not reached the range");
+            }
+            return answer.body().readNBytes(AwaitedRange.LEAD_BYTES);
+        }
     }
 
     private void serveShared(OriginAnswer probe, OriginContent offered, String key) throws IOException {
         ResponseHead head = headOfWhole(probe);
+        long bytes = offered.representation().length().orElse(Long.MAX_VALUE);
+        ByteRange range = response.range(head, bytes).orElse(new ByteRange(0, bytes));
+        RangeDemand.OfFile demand = recordDemand(key, range, bytes);
         try {
-            if (!isWorthFetching(head, offered, key)) {
+            if (!range.isSatisfiable() || !isWorthFetching(offered, key, range, demand)) {
                 return;
             }
             FetchedContent content = fetch(offered);
             // Content of unknown length comes from its cache entry or not at all.
             boolean isOffered =
                     offered.bytes() == OriginContent.UNKNOWN || FetchResult.matches(content, offered.representation());
+            if (content.bypassReason().isPresent() || !isOffered) {
+                return;
+            }
             long from =
                     response.range(head, content.bytes()).map(ByteRange::from).orElse(0L);
-            // A client would time out while it waits for an offset that is ahead of the download.
-            if (content.bypassReason().isEmpty() && isOffered && from <= content.available()) {
+            boolean isAhead = from > content.available();
+            if (!isAhead || isWorthAwaiting(offered, range, demand)) {
                 copy.ifPresent(known -> known.keepShared(probe, key));
-                response.send(head, content, 0);
+                response.send(
+                        head,
+                        content,
+                        0,
+                        body -> isAhead
+                                ? new AwaitedRange(body, () -> requestLead(from), AwaitedRange.BYTE_INTERVAL)
+                                : body);
             }
         } catch (IOException | ExecutionException | OverlayException e) {
             if (exchange.isCommitted()

@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror;
 
+import java.util.function.UnaryOperator;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
@@ -61,6 +62,12 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
 
     /** Sends cached content from an offset on, or the client's range of that. */
     void send(ResponseHead head, FetchedContent content, long offset) throws IOException {
+        send(head, content, offset, UnaryOperator.identity());
+    }
+
+    /** Like {@link #send(ResponseHead, FetchedContent, long)}, and reads the content through a filter. */
+    void send(ResponseHead head, FetchedContent content, long offset, UnaryOperator<InputStream> filter)
+            throws IOException {
         long bytes = content.bytes() - offset;
         Optional<ByteRange> asked = range(head, bytes);
         ByteRange range = asked.orElse(new ByteRange(0, bytes));
@@ -69,7 +76,7 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             exchange.respond(Status.RANGE_NOT_SATISFIABLE, 0);
             return;
         }
-        try (InputStream body = new BufferedInputStream(content.stream(offset + range.from()))) {
+        try (InputStream body = new BufferedInputStream(filter.apply(content.stream(offset + range.from())))) {
             // Until the status is sent, a failure can still be answered from another source.
             peek(body, 1);
             exchange.responseHeaders().set(Blob.SOURCE, content.from().name());
@@ -122,9 +129,10 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
             return;
         }
         String host = host();
+        String agent = exchange.header("User-Agent").orElse("");
         try (InputStream page = encoding.equals("gzip") ? new GZIPInputStream(body, Relay.BUFFER_BYTES) : body) {
             OutputStream out = new BufferedOutputStream(exchange.responseBody(), Relay.BUFFER_BYTES);
-            kind.rewrite(head, page, out, (base, link) -> links.translate(host, base, link));
+            kind.rewrite(head, page, out, (base, link) -> PackageIndex.isTranslatedBy(agent, link) ? link : links.translate(host, base, link));
             // Decompression stops before the end of the stream, at which the page is stored.
             if (body.read() >= 0) {
                 throw new IOException("the index " + head.url() + " continues after its compressed data");

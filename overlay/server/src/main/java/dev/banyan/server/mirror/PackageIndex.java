@@ -26,8 +26,11 @@ enum PackageIndex {
     /** See {@link HubListing}. */
     HUB;
 
+    static final String NPM_REGISTRY = "https://registry.npmjs.org";
+
     private static final Pattern PYTHON_PATH = Pattern.compile("/\\+?simple/([^/]+/)?$");
     private static final Pattern NPM_AGENT = Pattern.compile("(?i)\\b(p?npm|yarn|bun)/");
+    private static final Pattern NPM_7_OR_LATER = Pattern.compile("npm/([7-9]|\\d{2,})\\.");
     private static final Pattern NPM_FILE = Pattern.compile("\\.tgz$|/-/(?!packages/npm/)");
     private static final Pattern JSON_LINK = Pattern.compile("/files/\\d+/url|(/versions/[^/]+)?/dist/tarball");
     private static final JsonFactory JSON = JsonFactory.builder()
@@ -52,6 +55,11 @@ enum PackageIndex {
         boolean isNpm = accept.contains("application/vnd.npm.install-")
                 || (NPM_AGENT.matcher(agent).find() && accept.contains("json"));
         return isNpm && !NPM_FILE.matcher(url.path()).find() ? Optional.of(NPM) : Optional.empty();
+    }
+
+    /** Returns whether the client itself requests this link from its configured registry. Its lock file then keeps the public URL. */
+    static boolean isTranslatedBy(String userAgent, String link) {
+        return link.startsWith(NPM_REGISTRY + "/") && NPM_7_OR_LATER.matcher(userAgent).lookingAt();
     }
 
     /** Returns whether the response has a format of this index. */

@@ -1,5 +1,8 @@
 package dev.banyan.server.mirror;
 
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.concurrent.atomic.AtomicInteger;
 import static dev.banyan.server.mirror.HttpMirrorFixture.LARGE;
 import static dev.banyan.server.mirror.HttpMirrorFixture.TAG;
 import static dev.banyan.server.mirror.HttpMirrorFixture.bytes;
@@ -135,5 +138,44 @@ class HttpMirrorNodesTest {
             }
             assertThat(other.requests()).containsExactly("PROBE /package");
         }
+    }
+
+    @Test
+    void rangesAheadOfTheDownloadCostOneCopyForBothNodes() {
+        String content = LARGE.repeat(24);
+        int partBytes = content.length() / 4;
+        AtomicInteger downloads = new AtomicInteger();
+        CountDownLatch waitingRanges = new CountDownLatch(4);
+        origin.answer("/ranges", exchange -> {
+            String range = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Range"), "bytes=0-");
+            if (range.startsWith("bytes=0-") && !range.equals("bytes=0-0")) {
+                downloads.incrementAndGet();
+                exchange.getResponseHeaders().set("ETag", TAG);
+                exchange.sendResponseHeaders(200, content.length());
+                exchange.getResponseBody().write(bytes(content), 0, 2 * partBytes - 1);
+                WebServer.await(waitingRanges);
+                exchange.getResponseBody().write(bytes(content.substring(2 * partBytes - 1)));
+            } else {
+                origin.send(exchange, bytes(content), TAG);
+                if (!range.equals("bytes=0-0")) {
+                    waitingRanges.countDown();
+                }
+            }
+        });
+        long sentBefore = origin.sentBytes();
+        for (int node = 0; node < 2; node++) {
+            assertThat(nodes.get(node, "/ranges", "Range", "bytes=0-199999").join().body()).isEqualTo(LARGE.repeat(2));
+        }
+
+        var parts = IntStream.range(0, 4)
+                .mapToObj(index -> {
+                    long from = (2L + index / 2) * partBytes;
+                    return nodes.get(index % 2, "/ranges", "Range", new ByteRange(from, from + partBytes).request());
+                })
+                .toList();
+
+        parts.forEach(part -> assertThat(Sha256.hex(part.join().body())).isEqualTo(Sha256.hex(LARGE.repeat(6))));
+        assertThat(downloads).hasValue(1);
+        assertThat(origin.sentBytes() - sentBefore).isLessThan(content.length() / 100);
     }
 }

@@ -244,4 +244,58 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
                 .containsKey("X-Linked-Etag");
         assertThat(asked("/cdn")).isEmpty();
     }
+
+    @Test
+    void onlyRangesThatCoverTheStartOfAFileDownloadIt() throws Exception {
+        serve("/archive", LARGE.repeat(20));
+        for (String range : List.of("bytes=0-69999", "bytes=1900000-1999999")) {
+            assertThat(send("GET", "/archive", "Range", range).headers().firstValue(Blob.SOURCE)).isEmpty();
+        }
+        assertThat(asked("/archive")).containsExactly("PROBE", "GET", "PROBE", "GET");
+
+        HttpResponse<String> next = send("GET", "/archive", "Range", "bytes=70000-669999");
+        assertThat(next.body()).isEqualTo(LARGE.repeat(6));
+        assertThat(next.headers().firstValue(Blob.SOURCE)).isPresent();
+    }
+
+    @Test
+    void aFailedPreconditionIsNotAnsweredFromTheCache() throws Exception {
+        origin.answer("/repo/conditional", exchange -> {
+            if (exchange.getRequestHeaders().containsKey("If-Unmodified-Since")) {
+                exchange.sendResponseHeaders(412, -1);
+            } else {
+                origin.send(exchange, bytes(LARGE), TAG);
+            }
+        });
+        assertThat(send("GET", "/conditional").body()).isEqualTo(LARGE);
+        assertThat(send("GET", "/conditional", "If-Unmodified-Since", "Mon, 01 Jan 2024 10:00:00 GMT").statusCode()).isEqualTo(412);
+    }
+
+    @Test
+    void aPrivateObjectIsCachedForValidSignaturesOnly() throws Exception {
+        origin.answer("/repo/object", exchange -> {
+            if (exchange.getRequestURI().toString().contains("Signature=valid")) {
+                exchange.getResponseHeaders().set("Cache-Control", "private, max-age=0");
+                exchange.getResponseHeaders().set("X-Goog-Generation", "1");
+                origin.send(exchange, bytes(LARGE), TAG);
+            } else {
+                exchange.sendResponseHeaders(403, -1);
+            }
+        });
+        String signed = "/object?X-Goog-Algorithm=GOOG4-RSA-SHA256&X-Goog-Credential=c&X-Goog-Signature=";
+        assertThat(send("GET", signed + "valid1").body()).isEqualTo(LARGE);
+        assertThat(send("GET", signed + "valid2").body()).isEqualTo(LARGE);
+        assertThat(asked("/object")).containsOnlyOnce("GET");
+        assertThat(send("GET", signed + "wrong").statusCode()).isEqualTo(403);
+    }
+
+    @Test
+    void announcesTheSizeOfAFileAboveTheLimitOfTheHubsClient() throws Exception {
+        origin.answer("/repo/huge", exchange -> {
+            Map.of("Location", "/repo/cdn", "X-Repo-Commit", "c", "X-Linked-Etag", TAG, "X-Linked-Size", "60000000000")
+                    .forEach(exchange.getResponseHeaders()::set);
+            exchange.sendResponseHeaders(302, -1);
+        });
+        assertThat(send("HEAD", "/huge", "User-Agent", "hf_hub/1.0").headers().firstValue("Content-Length")).contains("60000000000");
+    }
 }

@@ -112,4 +112,15 @@ class PackageIndexTest extends HttpMirrorFixture {
 
         assertThatThrownBy(() -> send("GET", "/cut", "Accept", NPM)).isInstanceOf(IOException.class);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "npm/11.1.0 node/v22, https://registry.npmjs.org/a.tgz, true",
+        "npm/11.1.0 node/v22, https://registry.test/a.tgz, false",
+        "npm/6.14.0 node/v14, https://registry.npmjs.org/a.tgz, false",
+        "yarn/1.22.0 npm/? node/v22, https://registry.npmjs.org/a.tgz, false"
+    })
+    void npmKeepsThePublicRegistrysLinksForItsLockFile(String agent, String link, boolean isKept) {
+        assertThat(PackageIndex.isTranslatedBy(agent, link)).isEqualTo(isKept);
+    }
 }

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.download;
 
+import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -106,5 +107,10 @@ class ListLineTest {
         ListLine line = ListLine.parse(expand(text), true);
         assertThat(line.name()).isEqualTo(expand(name));
         assertThat(line.digest()).isEmpty();
+    }
+
+    @Test
+    void explainsAnOptionOnALineOfItsOwn() {
+        assertThatThrownBy(() -> ListLine.parse("  out=b", true)).hasMessageContaining("on the line of its URL");
     }
 }
