@@ -96,7 +96,20 @@ final class MirroredRequest {
     }
 
     private boolean serveCopy() throws IOException {
-        return copy.isPresent() && copy.get().serve();
+        return copy.isPresent() && (copy.get().serve() || serveFullMetadata());
+    }
+
+    /** {@code npm ci} prefers abbreviated metadata, but also accepts the full form that {@code npm install} has requested. */
+    private boolean serveFullMetadata() throws IOException {
+        String accept = request.headers().getOrDefault("Accept", "");
+        // An entry that was not served records a denial or a prohibition.
+        if (!accept.contains(PackageIndex.NPM_ABBREVIATED)
+                || !accept.contains(PackageIndex.NPM_FULL)
+                || mirror.stored().local(request).isPresent()) {
+            return false;
+        }
+        OriginRequest full = new OriginRequest(request.url(), Map.of("Accept", PackageIndex.NPM_FULL), Optional.empty());
+        return new OutageCopy(full, response, mirror).serve();
     }
 
     private boolean readsToEnd() {

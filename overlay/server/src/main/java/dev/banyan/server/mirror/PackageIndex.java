@@ -27,6 +27,8 @@ enum PackageIndex {
     HUB;
 
     static final String NPM_REGISTRY = "https://registry.npmjs.org";
+    static final String NPM_ABBREVIATED = "application/vnd.npm.install-";
+    static final String NPM_FULL = "application/json";
 
     private static final Pattern PYTHON_PATH = Pattern.compile("/\\+?simple/([^/]+/)?$");
     private static final Pattern NPM_AGENT = Pattern.compile("(?i)\\b(p?npm|yarn|bun)/");
@@ -52,7 +54,7 @@ enum PackageIndex {
                 || PYTHON_PATH.matcher(url.path()).find()) {
             return Optional.of(PYTHON);
         }
-        boolean isNpm = accept.contains("application/vnd.npm.install-")
+        boolean isNpm = accept.contains(NPM_ABBREVIATED)
                 || (NPM_AGENT.matcher(agent).find() && accept.contains("json"));
         return isNpm && !NPM_FILE.matcher(url.path()).find() ? Optional.of(NPM) : Optional.empty();
     }

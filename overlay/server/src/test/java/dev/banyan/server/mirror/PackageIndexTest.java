@@ -123,4 +123,18 @@ class PackageIndexTest extends HttpMirrorFixture {
     void npmKeepsThePublicRegistrysLinksForItsLockFile(String agent, String link, boolean isKept) {
         assertThat(PackageIndex.isTranslatedBy(agent, link)).isEqualTo(isKept);
     }
+
+    @Test
+    void fullNpmMetadataReplacesTheAbbreviatedFormDuringAnOutageUnlessThatWasDenied() throws Exception {
+        String either = NPM + "; q=1.0, application/json; q=0.8, */*";
+        serve("/full", "{}", "Content-Type", "application/json");
+        send("GET", "/full", "Accept", "application/json", "User-Agent", "npm/11.0.0");
+        fail("/full", 503);
+        assertThat(send("GET", "/full", "Accept", either).body()).isEqualTo("{}");
+
+        fail("/full", 403);
+        send("GET", "/full", "Accept", either);
+        fail("/full", 503);
+        assertThat(send("GET", "/full", "Accept", either).statusCode()).isEqualTo(503);
+    }
 }

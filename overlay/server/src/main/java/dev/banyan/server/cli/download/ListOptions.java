@@ -1,5 +1,7 @@
 package dev.banyan.server.cli.download;
 
+import java.util.regex.Pattern;
+import java.io.File;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.ExitCode;
@@ -23,6 +25,7 @@ final class ListOptions {
     private static final int PARALLEL_DEFAULT = 4;
     private static final int PARALLEL_MAX = 16;
     private static final int LIST_BYTES_MAX = 16 << 20;
+    private static final Pattern LIST_NAME = Pattern.compile("[./].*|.*\\.(txt|list)");
 
     @Option(
             names = {"-i", "--input-file"},
@@ -53,6 +56,11 @@ final class ListOptions {
             throw new ParameterException(
                     spec.commandLine(),
                     "give either " + spec.positionalParameters().get(0).paramLabel() + " or -i LIST");
+        }
+        String argument = given.matchedPositionalValue(0, "");
+        // Other names of files are also valid names of images.
+        if (LIST_NAME.matcher(argument).matches() && new File(argument).isFile()) {
+            throw new ParameterException(spec.commandLine(), "'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }
         for (String option : isGiven() ? singleOnly : listOnly) {
             if (given.hasMatchedOption(option)) {

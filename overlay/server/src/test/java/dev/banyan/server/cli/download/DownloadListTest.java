@@ -226,4 +226,11 @@ class DownloadListTest {
                 """.formatted(name, directory.resolve(name), seed, port));
         return StandaloneNode.start(NodeConfig.load(config, List.of()));
     }
+
+    @Test
+    void namesTheForgottenOption() throws IOException {
+        Path list = Files.writeString(directory.resolve("urls.txt"), urls("~a"));
+        assertThat(console.run(new GetCommand(console.console()), list.toString())).isEqualTo(ExitCode.USAGE);
+        assertThat(console.err()).contains("use -i " + list);
+    }
 }
