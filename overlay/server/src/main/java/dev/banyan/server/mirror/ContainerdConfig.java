@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.SortedSet;
+import java.util.NavigableSet;
 import java.util.TreeSet;
 
 /**
@@ -46,12 +46,17 @@ record ContainerdConfig(boolean hasCri, String configPath) {
         return new ContainerdConfig(hasCri, configPath);
     }
 
+    /** The first directory of {@link #configPath}. */
+    Path hostsDirectory(Path root) {
+        return root.resolve(configPath.replaceAll("^/+|:.*", ""));
+    }
+
     private static JsonNode parse(Path file) throws IOException {
         return Toml.parse(file, Toml.text(file).orElse(""));
     }
 
-    private static SortedSet<Path> matching(Path pattern) throws IOException {
-        SortedSet<Path> files = new TreeSet<>();
+    private static NavigableSet<Path> matching(Path pattern) throws IOException {
+        NavigableSet<Path> files = new TreeSet<>();
         Path directory = pattern.getParent();
         if (directory != null && Files.isDirectory(directory)) {
             try (DirectoryStream<Path> found =
