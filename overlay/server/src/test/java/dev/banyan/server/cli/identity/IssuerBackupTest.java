@@ -1,5 +1,13 @@
 package dev.banyan.server.cli.identity;
 
+import dev.banyan.overlay.enrol.EnrolResponse;
+import java.time.Instant;
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.tree.config.Section;
+import dev.banyan.overlay.enrol.Declaration;
+import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -56,7 +64,7 @@ class IssuerBackupTest {
     }
 
     private TokenCluster.Run restore(String name) {
-        return cluster.at(name, "ca", "restore", backup.toString());
+        return cluster.at(name, "ca", "restore", "--with-tokens", backup.toString());
     }
 
     @Test
@@ -95,11 +103,39 @@ class IssuerBackupTest {
     }
 
     @Test
-    void omitsTheTokensOnRequest() throws IOException {
+    void omitsTheTokensUntilTheyAreRequested() throws IOException {
         configure("new", "");
-        cluster.at("new", "ca", "restore", "--without-tokens", backup.toString())
-                .succeeds();
+        assertThat(cluster.at("new", "ca", "restore", backup.toString()).succeeds().err()).contains("--with-tokens");
         assertThat(IssuerDirectory.in(state("new")).tokens()).isEmpty();
+
+        restore("new").succeeds();
+        assertThat(IssuerDirectory.in(state("new")).tokens()).hasSize(1);
+    }
+
+    @Test
+    void aBackupReplacesOnlyOneOfTheSameIssuer() throws IOException {
+        cluster.at("issuer", "ca", "backup", backup.toString()).succeeds();
+        String text = Files.readString(backup);
+        init("other");
+        cluster.at("other", "ca", "backup", backup.toString()).fails("not a readable backup of this issuer");
+        cluster.at("other", "ca", "backup", cluster.config("other").toString()).fails("not a readable backup");
+        assertThat(backup).hasContent(text);
+    }
+
+    @Test
+    void restoresIntoAnotherDirectory() {
+        cluster.at("new", "ca", "restore", backup.toString(), "--set", "banyan.state-directory=" + state("new")).fails("--directory");
+        TokenCluster.run("ca", "restore", backup.toString(), "--directory", cluster.directory("new").toString()).succeeds();
+        assertThat(cluster.settings("new").config().getConfig("banyan").root().unwrapped().toString())
+                .contains(state("new").toString())
+                .doesNotContain(cluster.directory("issuer").toString());
+    }
+
+    @Test
+    void savesTheSettingsThatItDoesNotApplyAndNamesAMissingAddress() throws IOException {
+        configure("new", "banyan { name = issuer, link.host = \"192.0.2.7\" }");
+        assertThat(restore("new").succeeds().err()).contains("node.conf.from-backup", "192.0.2.7", "init --address");
+        assertThat(cluster.directory("new").resolve("node.conf.from-backup")).content().contains("require-signature");
     }
 
     @Test
@@ -172,6 +208,7 @@ class IssuerBackupTest {
                 "banyan { name = old, security { certificate = \"DIR/certificate.pem\", key = \"DIR/key.pem\", trusted = \"DIR/trusted.pem\" } }"
                         .replace("DIR", ca + "/old"));
         cluster.at("old", "ca", "adopt", "--directory", ca).succeeds();
+        Files.delete(backup);
         cluster.at("old", "ca", "backup", backup.toString()).succeeds();
         String key = Files.readString(Path.of(ca, "old/key.pem"));
         RecursiveDelete.delete(Path.of(ca));
@@ -190,6 +227,7 @@ class IssuerBackupTest {
             live.join(live.token(), "stolen").succeeds();
             OverlayNode web = live.embed("web");
             web.join("main").toCompletableFuture().join();
+            Files.delete(backup);
             live.at("issuer", "ca", "backup", backup.toString()).succeeds();
             live.at("issuer", "ca", "restore", backup.toString()).fails("stop it first");
             live.at("issuer", "revoke", "stolen").succeeds();
@@ -203,5 +241,21 @@ class IssuerBackupTest {
                             live.at("issuer", "revoke", "--list").succeeds().out())
                     .contains("stolen"));
         }
+    }
+
+    @Test
+    void aNodeThatJoinsAMovedIssuerAgainUsesItAsASeed() throws IOException {
+        IdentityDirectory identity = cluster.identity("issuer");
+        Files.writeString(cluster.config("issuer"), "banyan.edge-seeds = [\"127.0.0.1:7360\"]", StandardOpenOption.APPEND);
+        IssuerDirectory issuer = IssuerDirectory.in(state("issuer"));
+        List<String> moved = List.of("127.0.0.9:7360");
+
+        identity.store(
+                "issuer",
+                new EnrolResponse.Granted(List.of(identity.certificate()), List.of(issuer.ca().read().certificate()), "banyan", List.of(), moved, Instant.now(), List.of()),
+                issuer.at(moved),
+                Declaration.of("", Section.at(cluster.settings("issuer").config(), "banyan")));
+
+        assertThat(Enrolment.complete(NodeConfig.raw(cluster.config("issuer"))).getStringList("banyan.edge-seeds")).containsAll(moved);
     }
 }
