@@ -112,4 +112,29 @@ class PackageIndexTest extends HttpMirrorFixture {
 
         assertThatThrownBy(() -> send("GET", "/cut", "Accept", NPM)).isInstanceOf(IOException.class);
     }
+
+    @ParameterizedTest
+    @CsvSource({
+        "npm/11.1.0 node/v22, https://registry.npmjs.org/a.tgz, true",
+        "npm/11.1.0 node/v22, https://registry.test/a.tgz, false",
+        "npm/6.14.0 node/v14, https://registry.npmjs.org/a.tgz, false",
+        "yarn/1.22.0 npm/? node/v22, https://registry.npmjs.org/a.tgz, false"
+    })
+    void npmKeepsThePublicRegistrysLinksForItsLockFile(String agent, String link, boolean isKept) {
+        assertThat(PackageIndex.isTranslatedBy(agent, link)).isEqualTo(isKept);
+    }
+
+    @Test
+    void fullNpmMetadataReplacesTheAbbreviatedFormDuringAnOutageUnlessThatWasDenied() throws Exception {
+        String either = NPM + "; q=1.0, application/json; q=0.8, */*";
+        serve("/full", "{}", "Content-Type", "application/json");
+        send("GET", "/full", "Accept", "application/json", "User-Agent", "npm/11.0.0");
+        fail("/full", 503);
+        assertThat(send("GET", "/full", "Accept", either).body()).isEqualTo("{}");
+
+        fail("/full", 403);
+        send("GET", "/full", "Accept", either);
+        fail("/full", 503);
+        assertThat(send("GET", "/full", "Accept", either).statusCode()).isEqualTo(503);
+    }
 }
