@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** Waits for the origin of one port. Clients give up long before a silent origin times out, so a stored response can end the wait. Thread-safe. */
 final class OriginWait {
@@ -19,6 +20,9 @@ final class OriginWait {
     private static final Duration PATIENCE = Duration.ofSeconds(5);
 
     private static final Duration PATIENCE_IN_OUTAGE = Duration.ofSeconds(1);
+
+    /** An origin that responds to no request for this long is down. Below the 30 s of apt; pip repeats its request. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
 
     /** An older failure says nothing about the origin's present state. */
     private static final Duration FAILURE_VALID = Duration.ofMinutes(2);
@@ -37,9 +41,10 @@ final class OriginWait {
 
     private final Executor threads;
     private final AtomicInteger overdueCount = new AtomicInteger();
+    private final AtomicLong responseCount = new AtomicLong();
     private volatile long sentNanos;
 
-    /** When a request last timed out, unless the origin has responded since. */
+    /** When a request last timed out or met silence, unless the origin has responded since. */
     private volatile OptionalLong failedNanos = OptionalLong.empty();
 
     OriginWait(Executor threads) {
@@ -54,6 +59,7 @@ final class OriginWait {
             return Optional.empty();
         }
         sentNanos = System.nanoTime();
+        long responsesBefore = responseCount.get();
         CompletableFuture<OriginAnswer> answer = new CompletableFuture<>();
         try {
             threads.execute(() -> run(call, answer));
@@ -62,14 +68,17 @@ final class OriginWait {
         }
         boolean isTaken = false;
         try {
-            boolean isPrompt = answer.handle((response, failure) -> true)
-                    .completeOnTimeout(
-                            false, (isDown() ? PATIENCE_IN_OUTAGE : PATIENCE).toMillis(), TimeUnit.MILLISECONDS)
-                    .join();
+            boolean isPrompt = arrivesWithin(answer, isDown() ? PATIENCE_IN_OUTAGE : PATIENCE);
             if (!isPrompt && !isAtLimit) {
                 overdueCount.incrementAndGet();
                 var unused = answer.whenComplete((late, failure) -> overdueCount.decrementAndGet());
                 if (serve(copy)) {
+                    return Optional.empty();
+                }
+            }
+            if (!arrivesWithin(answer, SILENCE_MAX.minus(PATIENCE)) && responseCount.get() == responsesBefore) {
+                failedNanos = OptionalLong.of(System.nanoTime());
+                if (copy.serve()) {
                     return Optional.empty();
                 }
             }
@@ -87,6 +96,12 @@ final class OriginWait {
         }
     }
 
+    private static boolean arrivesWithin(CompletableFuture<OriginAnswer> answer, Duration time) {
+        return answer.handle((response, failure) -> true)
+                .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
     private boolean serve(OutageCopy copy) throws IOException {
         return isDown() ? copy.serve() : copy.serveFresh();
     }
@@ -99,6 +114,7 @@ final class OriginWait {
         long startNanos = System.nanoTime();
         try {
             OriginAnswer response = call.send();
+            responseCount.incrementAndGet();
             failedNanos = OptionalLong.empty();
             answer.complete(response);
         } catch (OriginException e) {

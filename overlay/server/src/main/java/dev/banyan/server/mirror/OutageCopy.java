@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +34,12 @@ record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHa
     /** An unchanged response is not written more often than this. */
     private static final Duration REFRESH = Duration.ofMinutes(1);
 
-    /** Returns empty if the request may have credentials: any query or unknown header field can be one. */
+    /** The query with which a hub's client lists a repository. */
+    private static final Pattern LISTING_FLAGS = Pattern.compile("(?i)((recursive|expand)=(true|false)&?){1,2}");
+
+    /** Returns empty if the request may have credentials: any other query or unknown header field can be one. */
     static Optional<OutageCopy> of(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
-        boolean isAnonymous = request.url().query().isEmpty()
+        boolean isAnonymous = request.url().query().stream().allMatch(LISTING_FLAGS.asMatchPredicate())
                 && request.headers().keySet().stream().allMatch("Accept"::equalsIgnoreCase)
                 && !mirror.resources().hasClientCertificate(request.url());
         return isAnonymous && mirror.resources().store().isPresent()

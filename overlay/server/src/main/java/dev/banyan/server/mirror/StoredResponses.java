@@ -45,7 +45,8 @@ final class StoredResponses {
     }
 
     static String keyOf(OriginRequest request) {
-        return KEY_PREFIX + Sha256.hex(request.url() + "\n" + request.headers().getOrDefault("Accept", ""));
+        String query = request.url().query().map("?"::concat).orElse("");
+        return KEY_PREFIX + Sha256.hex(request.url() + query + "\n" + request.headers().getOrDefault("Accept", ""));
     }
 
     /** Returns this node's own entry. */
