@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch;
 
+import java.util.OptionalInt;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
@@ -328,7 +329,10 @@ public final class FetchRequests {
         }
     }
 
-    /** Returns whether a transfer is writing the entry, or its readers have not finished. */
+    /** See {@link Fetches#deliveriesOf}. */
+ OptionalInt deliveriesOf(String key) { return fetches.deliveriesOf(key); }
+
+ /** Returns whether a transfer is writing the entry, or its readers have not finished. */
     boolean isInUse(String key) {
         return fetches.isInUse(store().path(key));
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch;
 
+import java.util.OptionalInt;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferRunner;
@@ -157,7 +158,10 @@ public final class Fetches implements FetchHandler {
         return pending != null && pending.copy.isInUse();
     }
 
-    /** Complete content has left the cache. Any thread. */
+    /** See {@link dev.banyan.overlay.transfers.TransferHistory#deliveriesOf}. Any thread. */
+ OptionalInt deliveriesOf(String key) { return wiring.history().deliveriesOf(wiring.self(), key); }
+
+ /** Complete content has left the cache. Any thread. */
     void evicted(String key) {
         later(() -> core.evicted(key));
     }

@@ -34,15 +34,13 @@ record Segments(
         return requests.share(segment, options, null);
     }
 
-    /** Evicts the segment that is half a cache before this one, so that one file does not displace all other entries. Blocking. */
-    void evictBehind(long offset) {
-        long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
-        if (old >= 0) {
-            requests.evict(keyAt(old));
-        }
-    }
+    /** Returns the key of the segment that is half a cache before this one. It is evicted, so that one file does not displace all other entries. */
+ Optional<String> keyBehind(long offset) {
+ long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
+ return old < 0 ? Optional.empty() : Optional.of(keyAt(old));
+ }
 
-    /** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
+/** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
     void reject() {
         requests.reject(this);
         for (long offset = 0; offset < whole.bytes(); offset += segmentBytes) {

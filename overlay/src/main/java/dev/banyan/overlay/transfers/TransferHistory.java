@@ -1,5 +1,7 @@
 package dev.banyan.overlay.transfers;
 
+import dev.banyan.tree.protocol.NodeId;
+import java.util.OptionalInt;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Subscription;
@@ -102,7 +104,15 @@ public final class TransferHistory {
                 .toList();
     }
 
-    /** Lists a download that has no transfer yet, until {@link #unlist}. The supplier must not block. */
+    /** Returns how many members have received cached content from this node; empty unless it is the source of a listed transfer of that content. */
+ public synchronized OptionalInt deliveriesOf(NodeId self, String cacheKey) {
+ return entries.values().stream()
+ .filter(entry -> entry.header().source().equals(self) && entry.header().kind().cacheKey().equals(Optional.of(cacheKey)))
+ .mapToInt(entry -> entry.results().map(TransferOutcome::verifiedCount).orElse(0))
+ .reduce(Integer::sum);
+ }
+
+ /** Lists a download that has no transfer yet, until {@link #unlist}. The supplier must not block. */
     public synchronized void list(TransferId id, Supplier<TransferStatus> status) {
         unannounced.put(id, status);
     }
