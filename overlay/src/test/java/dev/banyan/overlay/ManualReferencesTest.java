@@ -32,8 +32,13 @@ class ManualReferencesTest {
     private static final Pattern SETTING = Pattern.compile("(?<![./\\w])(?<!get\\(\")banyan(\\.[a-z0-9-]+)+");
 
     /** Names that only look like settings. */
-    private static final Set<String> OTHER_NAMES =
-            Set.of("banyan.yaml", "banyan.shaded", "banyan.members", "banyan.enabled", "banyan.auto-join", "banyan.auto-join-timeout");
+    private static final Set<String> OTHER_NAMES = Set.of(
+            "banyan.yaml",
+            "banyan.shaded",
+            "banyan.members",
+            "banyan.enabled",
+            "banyan.auto-join",
+            "banyan.auto-join-timeout");
 
     /** @param anchor empty for a link to a whole file */
     private record Link(Path target, String anchor) {

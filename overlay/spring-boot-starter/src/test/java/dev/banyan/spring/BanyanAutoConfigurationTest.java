@@ -173,7 +173,9 @@ class BanyanAutoConfigurationTest {
                         "banyan.autoJoin=false")) {
             assertThat(context.getBeanNamesForType(Group.class)).isEmpty();
             Object indicator = context.getBean("banyanHealthIndicator");
-            assertThat(health(indicator)).startsWith("OUT_OF_SERVICE"); assertThat(context.getBean(Overlay.class).join("main").toCompletableFuture()).isNotDone();
+            assertThat(health(indicator)).startsWith("OUT_OF_SERVICE");
+            assertThat(context.getBean(Overlay.class).join("main").toCompletableFuture())
+                    .isNotDone();
             await().untilAsserted(() ->
                     assertThat(health(indicator)).startsWith("OUT_OF_SERVICE").contains("joining"));
         }

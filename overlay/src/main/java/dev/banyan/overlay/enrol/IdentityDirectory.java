@@ -128,13 +128,21 @@ public record IdentityDirectory(Path path) {
             throws IOException {
         granted.requireAnchored();
         // The configuration has a copy of the first seeds, which counts as edited if it differs from these.
-        boolean isRepeated = exists() && hasEnrolment() && issuer().filter(known -> known.keyId().equals(issuer.keyId())).isPresent();
+        boolean isRepeated = exists()
+                && hasEnrolment()
+                && issuer().filter(known -> known.keyId().equals(issuer.keyId()))
+                        .isPresent();
         Map<String, Object> settings = Map.of(
-                "name", name,
-                "cluster", granted.cluster(),
-                "role", Certificates.isEdge(granted.chain().get(0)) ? "edge" : "core",
-                "seed-nodes", granted.seedNodes(),
-                "edge-seeds", isRepeated ? enrolment().getStringList("edge-seeds") : granted.edgeSeeds());
+                "name",
+                name,
+                "cluster",
+                granted.cluster(),
+                "role",
+                Certificates.isEdge(granted.chain().get(0)) ? "edge" : "core",
+                "seed-nodes",
+                granted.seedNodes(),
+                "edge-seeds",
+                isRepeated ? enrolment().getStringList("edge-seeds") : granted.edgeSeeds());
         remember(issuer);
         remember(issuer, declaration);
         SecretFiles.write(

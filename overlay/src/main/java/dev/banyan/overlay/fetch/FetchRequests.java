@@ -1,6 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import java.util.OptionalInt;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
@@ -21,6 +20,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -286,7 +286,8 @@ public final class FetchRequests {
         Optional<String> former = content.representation()
                 .formerKey()
                 .filter(known -> content.segment().isEmpty() && !isInUse(known) && !isInUse(key));
-        if (former.isPresent() && store().rename(former.get(), key, content.request().name())) {
+        if (former.isPresent()
+                && store().rename(former.get(), key, content.request().name())) {
             fetches.evicted(former.get());
         }
     }
@@ -330,9 +331,11 @@ public final class FetchRequests {
     }
 
     /** See {@link Fetches#deliveriesOf}. */
- OptionalInt deliveriesOf(String key) { return fetches.deliveriesOf(key); }
+    OptionalInt deliveriesOf(String key) {
+        return fetches.deliveriesOf(key);
+    }
 
- /** Returns whether a transfer is writing the entry, or its readers have not finished. */
+    /** Returns whether a transfer is writing the entry, or its readers have not finished. */
     boolean isInUse(String key) {
         return fetches.isInUse(store().path(key));
     }

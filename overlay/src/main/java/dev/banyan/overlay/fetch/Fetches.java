@@ -1,6 +1,5 @@
 package dev.banyan.overlay.fetch;
 
-import java.util.OptionalInt;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferRunner;
@@ -40,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -159,9 +159,11 @@ public final class Fetches implements FetchHandler {
     }
 
     /** See {@link dev.banyan.overlay.transfers.TransferHistory#deliveriesOf}. Any thread. */
- OptionalInt deliveriesOf(String key) { return wiring.history().deliveriesOf(wiring.self(), key); }
+    OptionalInt deliveriesOf(String key) {
+        return wiring.history().deliveriesOf(wiring.self(), key);
+    }
 
- /** Complete content has left the cache. Any thread. */
+    /** Complete content has left the cache. Any thread. */
     void evicted(String key) {
         later(() -> core.evicted(key));
     }

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.fetch;
 
-import dev.banyan.overlay.fetch.core.SegmentPace;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.fetch.cache.OutputFiles;
 import dev.banyan.overlay.fetch.core.Fallback;
+import dev.banyan.overlay.fetch.core.SegmentPace;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginException;
@@ -36,12 +36,12 @@ final class SegmentReader extends InputStream {
 
     private static final Duration DELIVERY_POLL = Duration.ofMillis(20);
 
-/** A requested segment. Its cursor keeps it in the cache. */
+    /** A requested segment. Its cursor keeps it in the cache. */
     private record Requested(String key, SharedCopy copy, SharedCopy.Cursor cursor) {}
 
     private final Segments segments;
     private final FetchResult result;
- private final SegmentPace pace;
+    private final SegmentPace pace;
     private final Optional<OutputFiles.Output> output;
 
     /** By offset; at most {@link Segments#WINDOW}. */
@@ -64,7 +64,7 @@ final class SegmentReader extends InputStream {
     SegmentReader(Segments segments, FetchResult result, long position) {
         this.segments = segments;
         this.result = result;
- this.pace = new SegmentPace(result.wiring().nanoClock().getAsLong());
+        this.pace = new SegmentPace(result.wiring().nanoClock().getAsLong());
         this.position = position;
         this.output = segments.output().get();
         this.lastRequestTime = Credentials.expiry(segments.whole().request())
@@ -164,16 +164,22 @@ final class SegmentReader extends InputStream {
     }
 
     private void evictBehind(long start) throws IOException {
- Optional<String> key = segments.keyBehind(start);
- if (key.isEmpty()) { return; }
- // An output file supplies the members that are further behind.
- while (output.isEmpty() && !closed.get() && pace.mustWait(result.wiring().nanoClock().getAsLong(), segments.requests().deliveriesOf(key.get()))) {
- result.wiring().pause().sleep(DELIVERY_POLL);
- }
- segments.requests().evict(key.get());
- }
+        Optional<String> key = segments.keyBehind(start);
+        if (key.isEmpty()) {
+            return;
+        }
+        // An output file supplies the members that are further behind.
+        while (output.isEmpty()
+                && !closed.get()
+                && pace.mustWait(
+                        result.wiring().nanoClock().getAsLong(),
+                        segments.requests().deliveriesOf(key.get()))) {
+            result.wiring().pause().sleep(DELIVERY_POLL);
+        }
+        segments.requests().evict(key.get());
+    }
 
-private void requestAfter(long start) throws IOException {
+    private void requestAfter(long start) throws IOException {
         long end = Math.min(segments.whole().bytes(), start + (long) Segments.WINDOW * segments.segmentBytes());
         try {
             for (long next = start + segments.segmentBytes(); next < end; next += segments.segmentBytes()) {

@@ -35,12 +35,12 @@ record Segments(
     }
 
     /** Returns the key of the segment that is half a cache before this one. It is evicted, so that one file does not displace all other entries. */
- Optional<String> keyBehind(long offset) {
- long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
- return old < 0 ? Optional.empty() : Optional.of(keyAt(old));
- }
+    Optional<String> keyBehind(long offset) {
+        long old = offset - requests.store().space().limitBytes() / 2 / segmentBytes * segmentBytes;
+        return old < 0 ? Optional.empty() : Optional.of(keyAt(old));
+    }
 
-/** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
+    /** Evicts all segments after the file has failed its digest check, which cannot tell which of them is wrong. Blocking. */
     void reject() {
         requests.reject(this);
         for (long offset = 0; offset < whole.bytes(); offset += segmentBytes) {

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.link;
 
-import java.net.NoRouteToHostException;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.Errors.NativeIoException;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.NoRouteToHostException;
 
 /** What failures of sockets say of the peer. Their texts are in the language of the system, so numbers decide where there are such. */
 final class SocketErrors {

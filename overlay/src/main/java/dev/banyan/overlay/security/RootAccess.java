@@ -1,20 +1,21 @@
 package dev.banyan.overlay.security;
 
-import java.nio.file.Files;
-import java.util.Objects;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.LinkOption;
-import java.util.Set;
 import java.io.IOException;
-import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
-import java.nio.file.attribute.PosixFileAttributeView;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.SecureDirectoryStream;
-import java.nio.file.DirectoryStream;
-import java.nio.channels.Channels;
 import java.io.InputStream;
+import java.nio.channels.Channels;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.util.Objects;
+import java.util.Set;
+
 /**
  * File access for root in the directories of another user, who can replace any entry with a symbolic link at any time. Each operation is relative to an
  * open directory, so it applies to what was checked. Where the platform lacks {@code openat}, the check precedes the operation. All methods block.
@@ -42,7 +43,8 @@ public final class RootAccess {
     static InputStream openResolved(Path real) throws IOException {
         try (DirectoryStream<Path> parent = openParent(real)) {
             return parent instanceof SecureDirectoryStream<Path> secure
-                    ? Channels.newInputStream(secure.newByteChannel(name(real), Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)))
+                    ? Channels.newInputStream(secure.newByteChannel(
+                            name(real), Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)))
                     : Files.newInputStream(real, LinkOption.NOFOLLOW_LINKS);
         } catch (NoSuchFileException e) {
             throw new NoSuchFileException(real.toString());
@@ -52,7 +54,7 @@ public final class RootAccess {
     /** Changes the owner or mode of a directory's entry. */
     @FunctionalInterface
     public interface Change {
-        /** @param entry follows no link */
+        /** Applies the change. The view follows no link. */
         void apply(PosixFileAttributeView entry, PosixFileAttributes directory) throws IOException;
     }
 
@@ -61,7 +63,8 @@ public final class RootAccess {
         Path directory = resolve(Objects.requireNonNull(created.toAbsolutePath().getParent()));
         Path real = directory.resolve(name(created));
         try (DirectoryStream<Path> parent = openParent(real)) {
-            change.apply(view(parent, real), view(parent, directory.resolve(".")).readAttributes());
+            change.apply(
+                    view(parent, real), view(parent, directory.resolve(".")).readAttributes());
         }
     }
 
@@ -83,9 +86,11 @@ public final class RootAccess {
         }
         boolean exists = Files.exists(link);
         Path target = exists ? link.toRealPath() : link;
-        if (!own.owner().getName().equals(ROOT) && !(exists && attributes(target).owner().equals(own.owner()))) {
-            throw new IOException(link + " is a symbolic link of the user " + own.owner().getName()
-                    + " to a file that this user does not own; remove it, or run this as that user");
+        if (!own.owner().getName().equals(ROOT)
+                && !(exists && attributes(target).owner().equals(own.owner()))) {
+            throw new IOException(
+                    link + " is a symbolic link of the user " + own.owner().getName()
+                            + " to a file that this user does not own; remove it, or run this as that user");
         }
         return target;
     }

@@ -131,7 +131,7 @@ public final class SecretFiles {
             throw new IOException(e.getFile() + " is not a directory", e);
         }
     }
-    
+
     private static AtomicFile owned(Path path, String permissions) {
         return AtomicFile.at(path).withPermissions(permissions).withSetup(SecretFiles::inheritOwner);
     }

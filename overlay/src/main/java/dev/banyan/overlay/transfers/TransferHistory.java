@@ -1,7 +1,5 @@
 package dev.banyan.overlay.transfers;
 
-import dev.banyan.tree.protocol.NodeId;
-import java.util.OptionalInt;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Subscription;
@@ -15,12 +13,14 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.events.EventHub;
+import dev.banyan.tree.protocol.NodeId;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -105,14 +105,16 @@ public final class TransferHistory {
     }
 
     /** Returns how many members have received cached content from this node; empty unless it is the source of a listed transfer of that content. */
- public synchronized OptionalInt deliveriesOf(NodeId self, String cacheKey) {
- return entries.values().stream()
- .filter(entry -> entry.header().source().equals(self) && entry.header().kind().cacheKey().equals(Optional.of(cacheKey)))
- .mapToInt(entry -> entry.results().map(TransferOutcome::verifiedCount).orElse(0))
- .reduce(Integer::sum);
- }
+    public synchronized OptionalInt deliveriesOf(NodeId self, String cacheKey) {
+        return entries.values().stream()
+                .filter(entry -> entry.header().source().equals(self)
+                        && entry.header().kind().cacheKey().equals(Optional.of(cacheKey)))
+                .mapToInt(entry ->
+                        entry.results().map(TransferOutcome::verifiedCount).orElse(0))
+                .reduce(Integer::sum);
+    }
 
- /** Lists a download that has no transfer yet, until {@link #unlist}. The supplier must not block. */
+    /** Lists a download that has no transfer yet, until {@link #unlist}. The supplier must not block. */
     public synchronized void list(TransferId id, Supplier<TransferStatus> status) {
         unannounced.put(id, status);
     }

@@ -91,7 +91,8 @@ class SystemdInstallationTest {
         machine.write("/etc/systemd/system/banyan.service", GuideText.block("install", "[Service]"));
         machine.run("set -e; " + GuideText.block("install", "useradd") + "\numask 077; " + command
                 + "; systemctl enable --now banyan; " + HEALTH);
-        assertThat(machine.run("cd /; sudo -u banyan find /opt/banyan-* ! -readable -o -path '*/data*' -type d ! -writable"))
+        assertThat(machine.run(
+                        "cd /; sudo -u banyan find /opt/banyan-* ! -readable -o -path '*/data*' -type d ! -writable"))
                 .isEmpty();
     }
 }

@@ -79,20 +79,20 @@ class SystemdServiceTest {
     }
 
     @Test
- void onlyAFrozenNodeIsReplacedByTheWatchdog() throws IOException {
- first.write("/etc/systemd/system/banyan.service.d/watchdog.conf", "[Service]\nWatchdogSec=20s\n");
- first.run("systemctl daemon-reload && " + START);
- String notified = "systemctl show -P WatchdogTimestampMonotonic banyan";
- String restarts = "systemctl show -P NRestarts banyan";
- first.awaitSuccess("test $(" + notified + ") -gt " + first.run(notified));
- assertThat(first.run(restarts)).isEqualTo("0");
+    void onlyAFrozenNodeIsReplacedByTheWatchdog() throws IOException {
+        first.write("/etc/systemd/system/banyan.service.d/watchdog.conf", "[Service]\nWatchdogSec=20s\n");
+        first.run("systemctl daemon-reload && " + START);
+        String notified = "systemctl show -P WatchdogTimestampMonotonic banyan";
+        String restarts = "systemctl show -P NRestarts banyan";
+        first.awaitSuccess("test $(" + notified + ") -gt " + first.run(notified));
+        assertThat(first.run(restarts)).isEqualTo("0");
 
- first.run("systemctl kill --kill-who main -s STOP banyan");
+        first.run("systemctl kill --kill-who main -s STOP banyan");
 
- first.awaitSuccess(restarts + " | grep -x 1 && " + HEALTH);
- }
+        first.awaitSuccess(restarts + " | grep -x 1 && " + HEALTH);
+    }
 
-@Test
+    @Test
     void aHostWhoseSeedsAreDownReportsThatFinishesItsBootAndJoinsLater() throws IOException {
         join();
         first.run("systemctl stop banyan");
@@ -156,7 +156,8 @@ class SystemdServiceTest {
         first.run(START + " && banyan token create -q >/share/token && " + GuideText.block("join", "ca backup"));
         first.run(WIPE);
 
-        first.run("set -e; umask 077; " + GuideText.block("join", "ca restore").replace("ca restore", "ca restore --with-tokens"));
+        first.run("set -e; umask 077; "
+                + GuideText.block("join", "ca restore").replace("ca restore", "ca restore --with-tokens"));
 
         assertThat(first.run(FOREIGN_FILES)).isEmpty();
         web.run("banyan join --token-file /share/token && " + START + " && " + HEALTH);

@@ -1,6 +1,5 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.server.mirror.HostsRefresher;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -24,6 +23,7 @@ import dev.banyan.server.admin.routes.TopicTokens;
 import dev.banyan.server.image.NodeImages;
 import dev.banyan.server.issuer.IssuerService;
 import dev.banyan.server.issuer.IssuerSettings;
+import dev.banyan.server.mirror.HostsRefresher;
 import dev.banyan.server.mirror.MirrorServer;
 import dev.banyan.server.tracing.TraceExport;
 import dev.banyan.server.tracing.TracingSettings;

@@ -1,22 +1,22 @@
 package dev.banyan.server.doctor;
 
-import java.util.stream.Stream;
-import java.util.Optional;
-import java.nio.charset.StandardCharsets;
-import java.io.IOException;
-import java.net.SocketTimeoutException;
-import java.net.InetSocketAddress;
-import java.net.InetAddress;
-import java.net.Proxy;
-import java.net.Socket;
 import dev.banyan.server.mirror.MirrorProbe;
 import dev.banyan.server.mirror.MirrorSettings;
 import dev.banyan.server.mirror.RuntimeSurvey;
 import dev.banyan.server.mirror.RuntimeSurvey.Kind;
 import dev.banyan.server.mirror.RuntimeSurvey.Observation;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /** Finds container runtimes that do not pull through the mirror. They fall back silently, so their pulls still succeed. */
 final class MirrorCheck {

@@ -1,14 +1,12 @@
 package dev.banyan.server.issuer;
 
-import java.util.Optional;
-import dev.banyan.overlay.security.RootAccess;
-import java.util.regex.Pattern;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -20,8 +18,10 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * Everything that another machine needs to become the issuer: the CA, tokens, enrolled names, revocations and deployments, and the node's identity and
@@ -98,7 +98,8 @@ public final class IssuerBackup {
 
     /** Whether both are backups of one issuer. Its key survives a rotation of the CA. */
     public boolean hasSameIssuer(IssuerBackup other) {
-        return Objects.equals(content.files().get(ISSUER_KEY), other.content.files().get(ISSUER_KEY));
+        return Objects.equals(
+                content.files().get(ISSUER_KEY), other.content.files().get(ISSUER_KEY));
     }
 
     /** Whether the backup contains join tokens. */
@@ -154,11 +155,12 @@ public final class IssuerBackup {
         for (String entry : IRREPLACEABLE) {
             SortedMap<String, String> present = IssuerFiles.read(state, List.of(entry));
             SortedMap<String, String> saved = new TreeMap<>(content.files());
-            saved.keySet().removeIf(name -> !name.startsWith(entry + "/") || (isToken(name) && !present.containsKey(name)));
+            saved.keySet()
+                    .removeIf(name -> !name.startsWith(entry + "/") || (isToken(name) && !present.containsKey(name)));
             if (!present.isEmpty() && !present.equals(saved)) {
-                throw new IOException(
-                        state.resolve(entry)
-                                + " differs from the backup, and is never replaced; to discard this node, move " + state + " and " + config + " elsewhere, and repeat the command");
+                throw new IOException(state.resolve(entry)
+                        + " differs from the backup, and is never replaced; to discard this node, move " + state
+                        + " and " + config + " elsewhere, and repeat the command");
             }
         }
     }

@@ -1,9 +1,9 @@
 package dev.banyan.server.issuer;
 
-import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.security.PemFile;
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.Signer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,21 +1,21 @@
 package dev.banyan.server.issuer;
 
-import java.util.Optional;
-import dev.banyan.overlay.security.RootAccess;
-import java.nio.file.attribute.PosixFileAttributes;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.service.ServiceFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The part of a restore outside the state directory: the configuration file, and the certificates that it names. All methods block. */
 record RestoredConfig(Path file, Path state, BackupContent backup) {
@@ -77,7 +77,12 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
             SecretFiles.write(SecretFiles.Content.secret(
                     file.resolveSibling(file.getFileName() + ".before-restore"), RootAccess.read(file)));
         }
-        writeForNode(file, text(), backup.privateConfig() ? "rw-r-----" : "rw-r--r--", (entry, directory) -> entry.setGroup(Files.readAttributes(state, PosixFileAttributes.class).group()));
+        writeForNode(
+                file,
+                text(),
+                backup.privateConfig() ? "rw-r-----" : "rw-r--r--",
+                (entry, directory) -> entry.setGroup(
+                        Files.readAttributes(state, PosixFileAttributes.class).group()));
     }
 
     /** @param credentials the files by their settings */
@@ -89,7 +94,11 @@ record RestoredConfig(Path file, Path state, BackupContent backup) {
                     throw new IOException(file + " names the missing file " + credential.getValue()
                             + "; remove banyan.security there to use the backup's identity");
                 }
-                writeForNode(credential.getValue(), text, "rw-------", (entry, directory) -> entry.setOwner(Files.getOwner(state)));
+                writeForNode(
+                        credential.getValue(),
+                        text,
+                        "rw-------",
+                        (entry, directory) -> entry.setOwner(Files.getOwner(state)));
             }
         }
     }

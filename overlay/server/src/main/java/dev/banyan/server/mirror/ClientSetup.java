@@ -172,7 +172,8 @@ public final class ClientSetup {
         }
         add("# " + present.fileAfter(List.copyOf(changed.keySet())));
         changed.forEach((entry, port) -> add(entry.withMirror(port).split("\n", -1)));
-        add("# The node always verifies TLS, and does not read podman's certs.d unless banyan.origin.certificates-directory names it.");
+        add(
+                "# The node always verifies TLS, and does not read podman's certs.d unless banyan.origin.certificates-directory names it.");
         add(
                 "# The entries repeat and override those that apply on this machine. Delete the file to undo the set-up.",
                 "# If you verify signatures, repeat the registry's entry in registries.d under the mirror's address.");

@@ -1,12 +1,11 @@
 package dev.banyan.server.mirror;
 
-import java.util.Map;
-import java.nio.file.AccessDeniedException;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
@@ -16,6 +15,7 @@ import java.util.Base64;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -53,7 +53,8 @@ public final class ContainerdSetup {
         HostsLock.run(directory.root(), () -> {
             Set<Path> used = new HashSet<>();
             settings.containerdPorts()
-                    .forEach((registry, port) -> setUp(settings, registry, port, caFile).ifPresent(used::add));
+                    .forEach((registry, port) ->
+                            setUp(settings, registry, port, caFile).ifPresent(used::add));
             restoreExcept(used);
         });
         throwFailures();
@@ -83,11 +84,13 @@ public final class ContainerdSetup {
             int port = entry.getValue();
             if (outdated(registry, port).isPresent()) {
                 // An undo may get the lock first.
-                HostsLock.run(directory.root(), () -> outdated(registry, port).ifPresent(folder -> {
-                    if (!setUp(settings, registry, port, caFile).equals(Optional.of(folder))) {
-                        restore(folder);
-                    }
-                }));
+                HostsLock.run(
+                        directory.root(),
+                        () -> outdated(registry, port).ifPresent(folder -> {
+                            if (!setUp(settings, registry, port, caFile).equals(Optional.of(folder))) {
+                                restore(folder);
+                            }
+                        }));
             }
         }
         throwFailures();
@@ -168,8 +171,7 @@ public final class ContainerdSetup {
             named.add(copy);
         }
         String text = (plan.isGenerated() ? target.createdMark(fallback.text()) : "")
-                + fallback.withFirstHost(
-                        plan.entry(HostsEntry.MARK, named));
+                + fallback.withFirstHost(plan.entry(HostsEntry.MARK, named));
         try {
             if (writer.write(
                     target, text, String.join("", authorities), plan.source().file())) {

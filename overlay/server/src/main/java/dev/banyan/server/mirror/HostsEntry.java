@@ -1,9 +1,9 @@
 package dev.banyan.server.mirror;
 
-import java.util.regex.Pattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** Finds the mirror's table in a {@code hosts.toml}, also after an editor or a formatter has changed it. */
 final class HostsEntry {
@@ -61,7 +61,8 @@ final class HostsEntry {
                 isInSubtable |= syntax.startsWith("[");
                 isOwn = isInSubtable || OWN_KEY.matcher(line).lookingAt();
             }
-            openArrays += syntax.replace("]", "").length() - syntax.replace("[", "").length();
+            openArrays +=
+                    syntax.replace("]", "").length() - syntax.replace("[", "").length();
             if (isOwn) {
                 end = index + 1;
             }

@@ -1,15 +1,15 @@
 package dev.banyan.server.mirror;
 
-import java.util.Map;
-import java.nio.file.InvalidPathException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

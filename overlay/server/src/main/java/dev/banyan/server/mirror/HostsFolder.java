@@ -38,8 +38,8 @@ record HostsFolder(Path path, Optional<String> text, Optional<String> original, 
     /** Earlier releases wrote whole files, which had neither a format number nor a checksum. */
     private static final String UNVERSIONED_MARK = "# Written by 'banyan mirror setup', which replaces this file.\n";
 
-    private static final Pattern UNVERSIONED_ENTRY =
-            Pattern.compile("(?m)^\\[host\\.\"http://127\\.0\\.0\\.1:\\d+\"]\\R.*\\R  dial_timeout.*(?:\\R  \\w.*)*+\\R?");
+    private static final Pattern UNVERSIONED_ENTRY = Pattern.compile(
+            "(?m)^\\[host\\.\"http://127\\.0\\.0\\.1:\\d+\"]\\R.*\\R  dial_timeout.*(?:\\R  \\w.*)*+\\R?");
     private static final Pattern UNVERSIONED_REST =
             Pattern.compile("server = .*\n(override_path = true\n)?(ca = \\[.*\n)?(client = \\[\\[.*\n)?\n");
 

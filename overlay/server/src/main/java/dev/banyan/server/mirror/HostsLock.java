@@ -1,11 +1,11 @@
 package dev.banyan.server.mirror;
 
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.io.IOException;
-import java.nio.file.LinkOption;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /** Serializes the processes that change containerd's {@code config_path}, and leaves no file behind. Blocking. */

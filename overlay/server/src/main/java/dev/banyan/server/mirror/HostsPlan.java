@@ -108,7 +108,8 @@ record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder so
         List<String> found = new ArrayList<>();
         Optional<HostsFile.Route> direct = configured.routeTo(registry);
         String start = "images of " + registry.name() + " are not shared ";
-        if (registry.usesTls() && direct.filter(HostsFile.Route::skipsVerification).isPresent()) {
+        if (registry.usesTls()
+                && direct.filter(HostsFile.Route::skipsVerification).isPresent()) {
             found.add(start + "unless the node trusts its certificate: skip_verify in " + source.file()
                     + " does not apply to the node; add the registry's CA to banyan.origin.ca-file");
         }

@@ -1,15 +1,15 @@
 package dev.banyan.server.mirror;
 
-import java.util.concurrent.TimeUnit;
-import java.util.Optional;
-import org.slf4j.LoggerFactory;
 import java.io.IOException;
-import java.util.ArrayList;
-import org.slf4j.Logger;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the files that the set-up has generated in {@code banyan.mirror.hosts-directory} current. They hide the operator's

@@ -1,9 +1,9 @@
 package dev.banyan.server.mirror;
 
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** The configuration that points a client at one port of the HTTP mirror. */
 record HttpClientSetup(int port, MirroredOrigin origin) {
@@ -34,7 +34,8 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
 
     /** A shell that runs the snippets of all origins keeps the last value, and the client would send its token to that origin. */
     private List<String> ifServes(Kind kind, String variables, List<String> snippet) {
-        boolean isOther = !kind.isNamedBy(origin) && Stream.of(Kind.values()).anyMatch(other -> other.isNamedBy(origin));
+        boolean isOther =
+                !kind.isNamedBy(origin) && Stream.of(Kind.values()).anyMatch(other -> other.isNamedBy(origin));
         return isOther
                 ? List.of("# " + origin.base() + " seems to be for another client. If not: export " + variables)
                 : snippet;
@@ -46,7 +47,10 @@ record HttpClientSetup(int port, MirroredOrigin origin) {
 
     List<String> huggingFace() {
         String variables = "HF_ENDPOINT=" + mirror() + " HF_HUB_DISABLE_XET=1";
-        return ifServes(Kind.HUB, variables, List.of("# If the hub is " + origin.base() + ":", "export " + variables, NO_PROXY));
+        return ifServes(
+                Kind.HUB,
+                variables,
+                List.of("# If the hub is " + origin.base() + ":", "export " + variables, NO_PROXY));
     }
 
     List<String> apt() {

@@ -37,7 +37,8 @@ public record MirrorSettings(
         SortedMap<Integer, MirroredOrigin> http,
         List<String> pushedNames,
         Optional<Path> hostsDirectory,
-        Duration publicMaxAge, boolean publicTags) {
+        Duration publicMaxAge,
+        boolean publicTags) {
     private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
 
     private static final int PORT_MAX = 65_535;
@@ -85,7 +86,8 @@ public record MirrorSettings(
                 pushedNames,
                 section.optionalPath("hosts-directory", ""),
                 section.durationBetween(
-                        Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)), section.flag("serve-public-tags", false));
+                        Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)),
+                section.flag("serve-public-tags", false));
     }
 
     private static <T> SortedMap<Integer, T> byPort(

@@ -1,15 +1,15 @@
 package dev.banyan.server.mirror;
 
-import java.util.Locale;
-import java.util.stream.Stream;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import dev.banyan.server.http.HttpExchange;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Selects the header fields that pass the HTTP mirror. Cookies and the Xet fields of the Hugging Face Hub do not. */
 final class MirroredHeaders {

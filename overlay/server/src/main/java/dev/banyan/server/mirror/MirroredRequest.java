@@ -108,7 +108,8 @@ final class MirroredRequest {
                 || mirror.stored().local(request).isPresent()) {
             return false;
         }
-        OriginRequest full = new OriginRequest(request.url(), Map.of("Accept", PackageIndex.NPM_FULL), Optional.empty());
+        OriginRequest full =
+                new OriginRequest(request.url(), Map.of("Accept", PackageIndex.NPM_FULL), Optional.empty());
         return new OutageCopy(full, response, mirror).serve();
     }
 

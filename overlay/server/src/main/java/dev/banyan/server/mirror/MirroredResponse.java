@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.util.function.UnaryOperator;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
@@ -15,6 +14,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.GZIPInputStream;
@@ -132,7 +132,12 @@ record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<Packa
         String agent = exchange.header("User-Agent").orElse("");
         try (InputStream page = encoding.equals("gzip") ? new GZIPInputStream(body, Relay.BUFFER_BYTES) : body) {
             OutputStream out = new BufferedOutputStream(exchange.responseBody(), Relay.BUFFER_BYTES);
-            kind.rewrite(head, page, out, (base, link) -> PackageIndex.isTranslatedBy(agent, link) ? link : links.translate(host, base, link));
+            kind.rewrite(
+                    head,
+                    page,
+                    out,
+                    (base, link) ->
+                            PackageIndex.isTranslatedBy(agent, link) ? link : links.translate(host, base, link));
             // Decompression stops before the end of the stream, at which the page is stored.
             if (body.read() >= 0) {
                 throw new IOException("the index " + head.url() + " continues after its compressed data");

@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.util.concurrent.atomic.AtomicInteger;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginException;
 import java.io.IOException;
@@ -12,6 +11,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Waits for the origin of one port. Clients give up long before a silent origin times out, so a stored response can end the wait. Thread-safe. */

@@ -54,14 +54,15 @@ enum PackageIndex {
                 || PYTHON_PATH.matcher(url.path()).find()) {
             return Optional.of(PYTHON);
         }
-        boolean isNpm = accept.contains(NPM_ABBREVIATED)
-                || (NPM_AGENT.matcher(agent).find() && accept.contains("json"));
+        boolean isNpm =
+                accept.contains(NPM_ABBREVIATED) || (NPM_AGENT.matcher(agent).find() && accept.contains("json"));
         return isNpm && !NPM_FILE.matcher(url.path()).find() ? Optional.of(NPM) : Optional.empty();
     }
 
     /** Returns whether the client itself requests this link from its configured registry. Its lock file then keeps the public URL. */
     static boolean isTranslatedBy(String userAgent, String link) {
-        return link.startsWith(NPM_REGISTRY + "/") && NPM_7_OR_LATER.matcher(userAgent).lookingAt();
+        return link.startsWith(NPM_REGISTRY + "/")
+                && NPM_7_OR_LATER.matcher(userAgent).lookingAt();
     }
 
     /** Returns whether the response has a format of this index. */

@@ -51,7 +51,7 @@ final class PublicImages {
 
     private final Registry registry;
     private final long lifetimeMillis;
- private final boolean resolvesTags;
+    private final boolean resolvesTags;
     private final FetchResources origins;
     private final StoredResponses stored;
     private final Function<String, CompletionStage<FetchedContent>> kept;
@@ -79,14 +79,15 @@ final class PublicImages {
      */
     PublicImages(
             Registry registry,
-            Duration lifetime, boolean resolvesTags,
+            Duration lifetime,
+            boolean resolvesTags,
             FetchResources origins,
             StoredResponses stored,
             Function<String, CompletionStage<FetchedContent>> kept) {
         this.registry = registry;
         this.lifetimeMillis = lifetime.toMillis();
         this.resolvesTags = resolvesTags;
-this.origins = origins;
+        this.origins = origins;
         this.stored = stored;
         this.kept = kept;
     }
@@ -97,7 +98,9 @@ this.origins = origins;
 
     /** Takes note of the registry's response to a client. For a digest, a success must be that of {@link CheckedDownloads#check}. */
     void observe(OriginRequest request, OriginAnswer answer) {
-        if (!areKept() || Status.isOutage(answer.status()) || request.url().query().isPresent()) {
+        if (!areKept()
+                || Status.isOutage(answer.status())
+                || request.url().query().isPresent()) {
             return;
         }
         String login = request.headers().getOrDefault("Authorization", "");
@@ -120,7 +123,9 @@ this.origins = origins;
 
     /** Returns what this node, or else another member, has recorded for a path. */
     Optional<Tags.Resolution> find(RegistryPath path) {
- if (!resolvesTags && !path.hasDigest()) { return Optional.empty(); }
+        if (!resolvesTags && !path.hasDigest()) {
+            return Optional.empty();
+        }
         HttpUrl url = HttpUrl.of(registry.at(path.toString()));
         try (InputStream entry = cached(StoredResponses.keyOf(key(url))).stream(0)) {
             return grantOf(url, StoredResponse.parse(entry.readNBytes(StoredResponse.LINE_BYTES_MAX)))
@@ -181,7 +186,8 @@ this.origins = origins;
                 && !stored.isWithdrawn(key(url), known)
                 && !stored.isWithdrawn(key(repository(url)), known);
         return isValid
-                ? Optional.of(new Grant(known.contentKey(), field(known, "Content-Type"), field(known, "Content-Length")))
+                ? Optional.of(
+                        new Grant(known.contentKey(), field(known, "Content-Type"), field(known, "Content-Length")))
                 : Optional.empty();
     }
 
@@ -191,7 +197,8 @@ this.origins = origins;
 
     private Optional<Grant> granted(OriginRequest request, OriginAnswer answer) {
         Optional<String> confirmed = answer.header(Relay.DIGEST);
-        Optional<String> digest = request.digest().or(() -> confirmed).filter(text -> text.matches("sha256:[0-9a-f]{64}"));
+        Optional<String> digest =
+                request.digest().or(() -> confirmed).filter(text -> text.matches("sha256:[0-9a-f]{64}"));
         if (digest.isEmpty()
                 || !CheckedDownloads.isGranted(answer)
                 || answer.responses().stream().anyMatch(this::mayNeedCertificate)) {
@@ -233,12 +240,14 @@ this.origins = origins;
         if (isRefusal(answer)) {
             stored.withdraw(key(repository(request.url())), now);
         }
-        // A digest does not depend on where it is stored, so a redirect counts as the registry's response with the content.
+        // A digest does not depend on where it is stored, so a redirect counts as the registry's response with the
+        // content.
         List<ResponseHead> ofRegistry = answer.responses().stream()
                 .filter(head -> request.url().sharesCredentialsWith(head.url()))
                 .map(head -> head.withStatus(Status.OK))
                 .toList();
-        long expiry = Math.min(now + lifetimeMillis, Freshness.of(ofRegistry, now).expiryMillis());
+        long expiry =
+                Math.min(now + lifetimeMillis, Freshness.of(ofRegistry, now).expiryMillis());
         Optional<Grant> granted = granted(request, answer);
         if (granted.isEmpty() || expiry <= now || isLatest(request)) {
             withdraw(request);
@@ -276,7 +285,8 @@ this.origins = origins;
             OriginAnswer answer = checkWithToken(request, headers);
             access.put(
                     repository,
-                    new Access(System.currentTimeMillis(), isRefusal(answer) ? Optional.empty() : Optional.of(headers)));
+                    new Access(
+                            System.currentTimeMillis(), isRefusal(answer) ? Optional.empty() : Optional.of(headers)));
             if (access.size() > REPOSITORIES_MAX) {
                 access.remove(access.keySet().iterator().next());
             }

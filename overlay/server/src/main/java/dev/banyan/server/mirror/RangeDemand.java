@@ -1,13 +1,14 @@
 package dev.banyan.server.mirror;
 
+import dev.banyan.overlay.digest.Sha256;
+import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
-import java.util.LinkedHashMap;
 import java.util.TreeMap;
-import dev.banyan.overlay.digest.Sha256;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+
 /**
  * Tells a client that downloads a whole file in ranges from one that reads only parts, such as the index of an archive: its requests cover
  * the start of the file without a gap. Thread-safe.

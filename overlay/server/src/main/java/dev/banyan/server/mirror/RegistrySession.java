@@ -1,15 +1,15 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.fetch.FetchResources;
-import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
 import java.net.URI;
 import java.net.URLEncoder;

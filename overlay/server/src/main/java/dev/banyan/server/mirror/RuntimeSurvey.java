@@ -1,8 +1,8 @@
 package dev.banyan.server.mirror;
 
-import java.nio.file.AccessDeniedException;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -64,7 +64,9 @@ public final class RuntimeSurvey {
         try {
             ContainerdConfig config = ContainerdConfig.read(root, file);
             Path used = config.hostsDirectory(root);
-            if (Files.notExists(file) || !config.hasCri() || (Files.exists(used) && Files.isSameFile(used, directory))) {
+            if (Files.notExists(file)
+                    || !config.hasCri()
+                    || (Files.exists(used) && Files.isSameFile(used, directory))) {
                 return Optional.empty();
             }
             return Optional.of("Kubernetes may not read " + directory + ": config_path in " + file + " is "
@@ -106,11 +108,13 @@ public final class RuntimeSurvey {
                     "containerd may bypass the mirror: " + file
                             + " has no config_path, which containerd 1 needs; set it"
                             + " to /etc/containerd/certs.d in the registry section of the CRI plugin, move any"
- + " registry.mirrors and TLS settings from there into that directory, and restart containerd");
+                            + " registry.mirrors and TLS settings from there into that directory, and restart containerd");
         } else {
             if (config.configPath().contains(":")) {
-                add(Kind.UNKNOWN, "some versions of containerd 2 bypass the mirror, because config_path in " + file
-                        + " is a list; name one directory");
+                add(
+                        Kind.UNKNOWN,
+                        "some versions of containerd 2 bypass the mirror, because config_path in " + file
+                                + " is a list; name one directory");
             }
             hosts(config.hostsDirectory(root), bypass);
         }

@@ -46,7 +46,8 @@ final class StoredResponses {
 
     static String keyOf(OriginRequest request) {
         String query = request.url().query().map("?"::concat).orElse("");
-        return KEY_PREFIX + Sha256.hex(request.url() + query + "\n" + request.headers().getOrDefault("Accept", ""));
+        return KEY_PREFIX
+                + Sha256.hex(request.url() + query + "\n" + request.headers().getOrDefault("Accept", ""));
     }
 
     /** Returns this node's own entry. */

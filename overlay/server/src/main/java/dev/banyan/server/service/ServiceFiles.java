@@ -1,8 +1,8 @@
 package dev.banyan.server.service;
 
-import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -69,7 +69,8 @@ public final class ServiceFiles {
      */
     public static void share(Path created, String permissions) throws IOException {
         if (uid(Objects.requireNonNull(created.toAbsolutePath().getParent())) == 0 && uid(created) == 0) {
-            RootAccess.change(created, (entry, directory) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
+            RootAccess.change(
+                    created, (entry, directory) -> entry.setPermissions(PosixFilePermissions.fromString(permissions)));
         } else {
             SecretFiles.inheritOwner(created);
         }

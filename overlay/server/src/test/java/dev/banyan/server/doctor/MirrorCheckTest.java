@@ -1,16 +1,16 @@
 package dev.banyan.server.doctor;
 
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import dev.banyan.server.mirror.RuntimeSurvey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.server.mirror.ContainerdSetup;
 import dev.banyan.server.mirror.MirrorProbe;
 import dev.banyan.server.mirror.MirrorSettings;
+import dev.banyan.server.mirror.RuntimeSurvey;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -107,9 +107,12 @@ class MirrorCheckTest {
     @Test
     void settingsThatTheNodeLacksOrContainerdRejectsAreNamed() throws IOException {
         put("etc/containerd/config.toml", "[plugins.cri.registry]\nconfig_path = '/hosts'");
-        Path file = put("hosts/docker.io/hosts.toml", "skip_verify = true\nca = '/ca.pem'\nheader.x-key = 'secret'\n[host]");
+        Path file = put(
+                "hosts/docker.io/hosts.toml", "skip_verify = true\nca = '/ca.pem'\nheader.x-key = 'secret'\n[host]");
         write("");
-        assertThat(findings()).contains("skip_verify", "hosts-directory", "x-key").doesNotContain("secret", "PROBLEM");
+        assertThat(findings())
+                .contains("skip_verify", "hosts-directory", "x-key")
+                .doesNotContain("secret", "PROBLEM");
         Files.writeString(file, Files.readString(file).replace("true", "'yes'"));
         assertThat(findings()).contains("PROBLEM", "containerd ignores the file");
         Files.writeString(file, "server = 'https://cache.test'");
@@ -130,7 +133,10 @@ class MirrorCheckTest {
     @Test
     void aPortThatNeverRespondsIsAProblem() throws IOException {
         try (ServerSocket paused = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            assertThat(MirrorCheck.unresponsive(paused.getLocalPort(), 1).orElseThrow().text()).contains("pulls hang");
+            assertThat(MirrorCheck.unresponsive(paused.getLocalPort(), 1)
+                            .orElseThrow()
+                            .text())
+                    .contains("pulls hang");
         }
     }
 }

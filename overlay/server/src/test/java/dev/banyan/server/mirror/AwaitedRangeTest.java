@@ -1,14 +1,15 @@
 package dev.banyan.server.mirror;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
-import java.time.Duration;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
 import java.io.IOException;
-import java.util.Arrays;
 import java.io.InputStream;
 import java.io.PipedInputStream;
 import java.io.PipedOutputStream;
+import java.time.Duration;
+import java.util.Arrays;
+import org.junit.jupiter.api.Test;
 
 class AwaitedRangeTest {
     private static final byte[] CONTENT = HttpMirrorFixture.bytes(HttpMirrorFixture.LARGE);
@@ -16,7 +17,8 @@ class AwaitedRangeTest {
     /** Reads two bytes before the download arrives, and returns the rest. */
     private static byte[] restAfter(byte[] lead) throws IOException {
         PipedOutputStream download = new PipedOutputStream();
-        try (InputStream range = new AwaitedRange(new PipedInputStream(download, CONTENT.length), () -> lead, Duration.ofMillis(10))) {
+        try (InputStream range =
+                new AwaitedRange(new PipedInputStream(download, CONTENT.length), () -> lead, Duration.ofMillis(10))) {
             try (download) {
                 assertThat(range.readNBytes(2)).containsExactly(lead[0], lead[1]);
                 download.write(CONTENT);

@@ -16,7 +16,8 @@ class ClientOutageTest extends HttpMirrorFixture {
         serve("/simple/a/", "index");
         send("GET", "/simple/a/");
         origin.answer("/repo/simple/a/", exchange -> WebServer.await(new CountDownLatch(1)));
-        assertThat(send("GET", "/simple/a/", "Cache-Control", "max-age=0").body()).isEqualTo("index");
+        assertThat(send("GET", "/simple/a/", "Cache-Control", "max-age=0").body())
+                .isEqualTo("index");
     }
 
     @Test

@@ -1,7 +1,7 @@
 package dev.banyan.server.mirror;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.durable.AtomicFile;
@@ -398,7 +398,9 @@ class ContainerdSetupTest {
         put("a.test/hosts.toml", "not toml");
         put("b.test/hosts.toml/file", "");
         put("c.test", "");
-        setup().write(settings(String.join("\",\"", "..=r.test", "a.test", "b.test", "c.test", REGISTRY.name())), caFile);
+        setup().write(
+                        settings(String.join("\",\"", "..=r.test", "a.test", "b.test", "c.test", REGISTRY.name())),
+                        caFile);
         assertThat(routes().get(0).url()).isEqualTo(MIRROR);
         assertThat(etc.toFile().list()).containsExactly("certs.d");
     }

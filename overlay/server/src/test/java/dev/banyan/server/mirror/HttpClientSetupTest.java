@@ -1,18 +1,19 @@
 package dev.banyan.server.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import java.util.List;
+
 import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.stream.Collectors;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
-import java.nio.file.Files;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -36,12 +37,17 @@ class HttpClientSetupTest {
     void theWholeOutputPointsEachClientAtItsOwnOrigin() {
         assertThat(commands(HttpClientSetup::huggingFace))
                 .containsExactly("export HF_ENDPOINT=http://127.0.0.1:5010 HF_HUB_DISABLE_XET=1");
-        assertThat(commands(HttpClientSetup::pip)).containsExactly("export PIP_INDEX_URL=http://127.0.0.1:5012/simple/");
+        assertThat(commands(HttpClientSetup::pip))
+                .containsExactly("export PIP_INDEX_URL=http://127.0.0.1:5012/simple/");
         assertThat(commands(HttpClientSetup::npm)).containsExactly("export npm_config_registry=http://127.0.0.1:5014/");
     }
 
     @ParameterizedTest
-    @CsvSource({"https://origin.test, /simple/", "https://maven.test/pypi/+simple, /", "https://origin.test/whl/cu121, /"})
+    @CsvSource({
+        "https://origin.test, /simple/",
+        "https://maven.test/pypi/+simple, /",
+        "https://origin.test/whl/cu121, /"
+    })
     void pipGetsThePathOfTheIndex(String origin, String path) {
         assertThat(new HttpClientSetup(5010, MirroredOrigin.parse(origin)).pip())
                 .contains("export PIP_INDEX_URL=http://127.0.0.1:5010" + path);
@@ -61,11 +67,15 @@ class HttpClientSetupTest {
     }
 
     private static String setUpApt(Path root) throws IOException {
-        String script = new HttpClientSetup(5010, MirroredOrigin.parse("https://origin.test/debian")).apt().stream()
-                .filter(line -> line.startsWith("#   "))
-                .map(line -> line.substring(1).replace("/etc/apt", "."))
-                .collect(Collectors.joining("\n"));
-        Process shell = new ProcessBuilder("sh", "-c", script).directory(root.toFile()).redirectErrorStream(true).start();
+        String script = new HttpClientSetup(5010, MirroredOrigin.parse("https://origin.test/debian"))
+                .apt().stream()
+                        .filter(line -> line.startsWith("#   "))
+                        .map(line -> line.substring(1).replace("/etc/apt", "."))
+                        .collect(Collectors.joining("\n"));
+        Process shell = new ProcessBuilder("sh", "-c", script)
+                .directory(root.toFile())
+                .redirectErrorStream(true)
+                .start();
         return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 }

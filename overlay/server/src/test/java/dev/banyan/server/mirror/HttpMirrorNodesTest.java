@@ -1,8 +1,5 @@
 package dev.banyan.server.mirror;
 
-import java.util.Objects;
-import java.util.stream.IntStream;
-import java.util.concurrent.atomic.AtomicInteger;
 import static dev.banyan.server.mirror.HttpMirrorFixture.LARGE;
 import static dev.banyan.server.mirror.HttpMirrorFixture.TAG;
 import static dev.banyan.server.mirror.HttpMirrorFixture.bytes;
@@ -15,8 +12,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -147,7 +147,8 @@ class HttpMirrorNodesTest {
         AtomicInteger downloads = new AtomicInteger();
         CountDownLatch waitingRanges = new CountDownLatch(4);
         origin.answer("/ranges", exchange -> {
-            String range = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Range"), "bytes=0-");
+            String range =
+                    Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Range"), "bytes=0-");
             if (range.startsWith("bytes=0-") && !range.equals("bytes=0-0")) {
                 downloads.incrementAndGet();
                 exchange.getResponseHeaders().set("ETag", TAG);
@@ -164,7 +165,10 @@ class HttpMirrorNodesTest {
         });
         long sentBefore = origin.sentBytes();
         for (int node = 0; node < 2; node++) {
-            assertThat(nodes.get(node, "/ranges", "Range", "bytes=0-199999").join().body()).isEqualTo(LARGE.repeat(2));
+            assertThat(nodes.get(node, "/ranges", "Range", "bytes=0-199999")
+                            .join()
+                            .body())
+                    .isEqualTo(LARGE.repeat(2));
         }
 
         var parts = IntStream.range(0, 4)

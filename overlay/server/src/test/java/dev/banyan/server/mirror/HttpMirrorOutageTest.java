@@ -1,28 +1,28 @@
 package dev.banyan.server.mirror;
 
-import java.util.concurrent.CompletableFuture;
-import java.nio.file.Path;
-import dev.banyan.overlay.fetch.origin.core.CacheKeys;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import java.util.concurrent.CountDownLatch;
-import dev.banyan.overlay.fetch.origin.WebServer;
-import org.junit.jupiter.api.Tag;
-import java.net.http.HttpRequest;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.fetch.origin.core.CacheKeys;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.OriginRequest;
 import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -182,7 +182,10 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
         cache.put(
                 StoredResponses.keyOf(new OriginRequest(url, Map.of(), Optional.empty())),
                 StoredResponse.of(
-                                new ResponseHead(url, 200, Map.of(), Map.of()), 1, new Freshness(1, 1, Long.MAX_VALUE), key)
+                                new ResponseHead(url, 200, Map.of(), Map.of()),
+                                1,
+                                new Freshness(1, 1, Long.MAX_VALUE),
+                                key)
                         .entry(new byte[0]));
         cache.put(key, bytes(LARGE));
         assertThat(statusInOutage()).isEqualTo(200);

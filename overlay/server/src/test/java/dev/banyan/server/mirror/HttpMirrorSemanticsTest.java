@@ -1,9 +1,7 @@
 package dev.banyan.server.mirror;
 
-import java.nio.file.Path;
-import java.nio.file.Files;
-import static org.awaitility.Awaitility.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.server.http.HttpExchange;
@@ -11,6 +9,8 @@ import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -252,7 +252,8 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
     void onlyRangesThatCoverTheStartOfAFileDownloadIt() throws Exception {
         serve("/archive", LARGE.repeat(20));
         for (String range : List.of("bytes=0-69999", "bytes=1900000-1999999")) {
-            assertThat(send("GET", "/archive", "Range", range).headers().firstValue(Blob.SOURCE)).isEmpty();
+            assertThat(send("GET", "/archive", "Range", range).headers().firstValue(Blob.SOURCE))
+                    .isEmpty();
         }
         assertThat(asked("/archive")).containsExactly("PROBE", "GET", "PROBE", "GET");
 
@@ -271,7 +272,9 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
             }
         });
         assertThat(send("GET", "/conditional").body()).isEqualTo(LARGE);
-        assertThat(send("GET", "/conditional", "If-Unmodified-Since", "Mon, 01 Jan 2024 10:00:00 GMT").statusCode()).isEqualTo(412);
+        assertThat(send("GET", "/conditional", "If-Unmodified-Since", "Mon, 01 Jan 2024 10:00:00 GMT")
+                        .statusCode())
+                .isEqualTo(412);
     }
 
     @Test
@@ -299,7 +302,8 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
                     .forEach(exchange.getResponseHeaders()::set);
             exchange.sendResponseHeaders(302, -1);
         });
-        assertThat(send("HEAD", "/huge", "User-Agent", "hf_hub/1.0").headers().firstValue("Content-Length")).contains("60000000000");
+        assertThat(send("HEAD", "/huge", "User-Agent", "hf_hub/1.0").headers().firstValue("Content-Length"))
+                .contains("60000000000");
     }
 
     @Test

@@ -106,7 +106,8 @@ class ImageRegistryTest {
                 new TreeMap<>(),
                 List.of(),
                 Optional.empty(),
-                Duration.ZERO, false);
+                Duration.ZERO,
+                false);
         return ImageRegistry.of(
                 origin,
                 ImageName.parse(registry.name() + "/app" + reference),

@@ -163,7 +163,8 @@ class MirrorFailureTest {
                 new TreeMap<>(),
                 List.of(),
                 Optional.empty(),
-                Duration.ZERO, false);
+                Duration.ZERO,
+                false);
         GroupDownloads downloads = new GroupDownloads() {
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
@@ -181,7 +182,12 @@ class MirrorFailureTest {
             }
         };
         PublicImages none = new PublicImages(
-                Registry.parse(url), Duration.ZERO, false, origins, new StoredResponses(() -> null), key -> notShared());
+                Registry.parse(url),
+                Duration.ZERO,
+                false,
+                origins,
+                new StoredResponses(() -> null),
+                key -> notShared());
         mirror = MirrorServer.start(
                 settings,
                 named -> new RegistryClient(named, origins, downloads, none, Duration.ZERO),

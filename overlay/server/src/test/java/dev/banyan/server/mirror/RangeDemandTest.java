@@ -1,8 +1,10 @@
 package dev.banyan.server.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.Test;
+
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
 class RangeDemandTest {
     private final RangeDemand demand = new RangeDemand();
 

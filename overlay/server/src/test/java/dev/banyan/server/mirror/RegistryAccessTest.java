@@ -1,8 +1,5 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.fetch.cache.ContentCache;
-import java.time.Duration;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -10,6 +7,7 @@ import com.sun.net.httpserver.HttpExchange;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.daemon.ServerSettings;
@@ -22,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -33,6 +32,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real node, and a registry that keeps its repositories in a project and gives anonymous clients a token. */
@@ -114,9 +114,11 @@ class RegistryAccessTest {
                 store(name + "/blobs/" + digest(layer), layer, readers));
     }
 
-    private static HttpResponse<String> get(String path, String login) { return get(port, path, login); }
+    private static HttpResponse<String> get(String path, String login) {
+        return get(port, path, login);
+    }
 
- private static HttpResponse<String> get(int port, String path, String login) {
+    private static HttpResponse<String> get(int port, String path, String login) {
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v2/" + path));
         return CLIENT.sendAsync(
                         (login.isEmpty() ? request : request.header("Authorization", login)).build(),
@@ -173,7 +175,8 @@ class RegistryAccessTest {
     @Test
     void byDefaultOnlyDigestsAreServedDuringAnOutage() throws IOException {
         int own = FreePorts.next();
-        Path file = Files.writeString(directory.resolve("b.conf"), """
+        Path file = Files.writeString(
+                directory.resolve("b.conf"), """
                 banyan { name = b, light = on, state-directory = "%s", mirror.ports { "%d" = "r.test=%s" } }
                 """.formatted(directory.resolve("b"), own, registry.uri("/v2/hub")));
         List<String> image = image("pinned", "1", "pinned", NOBODY);
@@ -186,7 +189,7 @@ class RegistryAccessTest {
         }
     }
 
-@Test
+    @Test
     void latestIsNeverResolvedFromTheCache() {
         List<String> image = image("moving", "latest", "moving", NOBODY);
         pull(image, NOBODY);
@@ -343,7 +346,8 @@ class RegistryAccessTest {
     void aTokenForTheNodesCertificateIsNotAnonymous() throws IOException {
         try (WebServer tokens =
                 new WebServer().file("/token", "{\"token\":\"owner\"}".getBytes(StandardCharsets.UTF_8), "\"1\"")) {
-            Path certificates = directory.resolve("certificates/" + tokens.uri("").getAuthority());
+            Path certificates =
+                    directory.resolve("certificates/" + tokens.uri("").getAuthority());
             Files.createFile(Files.createDirectories(certificates).resolve("a.cert"));
             String layer = "certified/blobs/" + digest("certified");
             registry.answer("/v2/hub/" + layer, exchange -> {

@@ -1,8 +1,9 @@
 package dev.banyan.overlay.fetch.core;
 
-import java.util.OptionalLong;
 import java.time.Duration;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+
 /**
  * Holds back the fastest reader of a file that exceeds the cache, so that the members behind it need no download of their own. Before it evicts a
  * segment, it waits until as many members have received that as received the previous one. Times are monotonic; one reader.
@@ -15,7 +16,7 @@ public final class SegmentPace {
     private OptionalLong deadlineNanos;
 
     /** No follower is known yet, so the first wait counts from the start. It has usually passed by the first eviction. */
-public SegmentPace(long startNanos) {
+    public SegmentPace(long startNanos) {
         this.deadlineNanos = OptionalLong.of(startNanos + WAIT_MAX_NANOS);
     }
 
@@ -26,8 +27,8 @@ public SegmentPace(long startNanos) {
      */
     public boolean mustWait(long nowNanos, OptionalInt deliveries) {
         if (deliveries.isEmpty()) {
- // That node reads the file too, so it is worth a full wait if it falls behind.
- deadlineNanos = OptionalLong.empty();
+            // That node reads the file too, so it is worth a full wait if it falls behind.
+            deadlineNanos = OptionalLong.empty();
             return false;
         }
         long deadline = deadlineNanos.orElse(nowNanos + WAIT_MAX_NANOS);

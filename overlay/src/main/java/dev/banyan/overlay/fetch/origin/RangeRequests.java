@@ -76,8 +76,8 @@ final class RangeRequests {
 
     private OriginAnswer rest(long offset) throws OriginException {
         // Without a length, a part that ends early could not be told from the rest.
-        boolean isProvable = expected.identity().isPresent()
-                && offset <= expected.length().orElse(0);
+        boolean isProvable =
+                expected.identity().isPresent() && offset <= expected.length().orElse(0);
         for (int attempt = 0; attempt < MATCH_ATTEMPTS && isProvable; attempt++) {
             Optional<OriginAnswer> answer = find(new Span(offset, OptionalInt.empty()));
             if (answer.isPresent()) {

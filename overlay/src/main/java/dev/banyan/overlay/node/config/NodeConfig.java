@@ -157,7 +157,7 @@ public final class NodeConfig {
         defaults.put(ROOT + ".mirror.hosts-directory", "");
         defaults.put(ROOT + ".mirror.public-image-max-age", Duration.ofDays(1));
         defaults.put(ROOT + ".mirror.pushed-names", List.of());
- defaults.put(ROOT + ".mirror.serve-public-tags", false);
+        defaults.put(ROOT + ".mirror.serve-public-tags", false);
         defaults.put(ROOT + ".admin.subscriber-limit", TopicSettings.HTTP_SUBSCRIBER_LIMIT);
         defaults.put(ROOT + ".admin.topic-tokens-file", "");
         return defaults;

@@ -1,11 +1,10 @@
 package dev.banyan.overlay.node.control;
 
-import java.nio.file.LinkOption;
-import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.membership.core.CoreGreeting;
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import java.io.IOException;
@@ -14,6 +13,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
@@ -96,7 +96,12 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     private static FileChannel open(Path file) throws IOException {
-        return FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
+        return FileChannel.open(
+                file,
+                StandardOpenOption.CREATE,
+                StandardOpenOption.READ,
+                StandardOpenOption.WRITE,
+                LinkOption.NOFOLLOW_LINKS);
     }
 
     /** Several paths may lead to one directory. */

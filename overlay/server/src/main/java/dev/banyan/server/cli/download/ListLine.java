@@ -101,7 +101,9 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
             url = HttpUrl.parse(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("expected a valid http:// or https:// URL at the start of the line"
-                    + (text.startsWith("out=") || text.startsWith("checksum=") ? "; write this option on the line of its URL" : ""));
+                    + (text.startsWith("out=") || text.startsWith("checksum=")
+                            ? "; write this option on the line of its URL"
+                            : ""));
         }
         // Archives and proxies take a URL after '/' or '='.
         if (text.indexOf("://") != text.lastIndexOf("://")) {

@@ -1,12 +1,11 @@
 package dev.banyan.server.cli.download;
 
-import java.util.regex.Pattern;
-import java.io.File;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.tree.config.TextFile;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.AccessDeniedException;
@@ -14,6 +13,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -60,7 +60,8 @@ final class ListOptions {
         String argument = given.matchedPositionalValue(0, "");
         // Other names of files are also valid names of images.
         if (LIST_NAME.matcher(argument).matches() && new File(argument).isFile()) {
-            throw new ParameterException(spec.commandLine(), "'" + argument + "' is a file; to read URLs from it, use -i " + argument);
+            throw new ParameterException(
+                    spec.commandLine(), "'" + argument + "' is a file; to read URLs from it, use -i " + argument);
         }
         for (String option : isGiven() ? singleOnly : listOnly) {
             if (given.hasMatchedOption(option)) {

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.download;
 
-import dev.banyan.server.mirror.RuntimeSurvey;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
@@ -10,6 +9,7 @@ import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.ClientSetup;
 import dev.banyan.server.mirror.ContainerdSetup;
 import dev.banyan.server.mirror.MirrorSettings;
+import dev.banyan.server.mirror.RuntimeSurvey;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.nio.file.Files;

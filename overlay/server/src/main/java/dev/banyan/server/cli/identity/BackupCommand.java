@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.identity;
 
-import java.io.InputStream;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
@@ -8,6 +7,7 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.issuer.IssuerBackup;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -27,7 +27,9 @@ import picocli.CommandLine.Parameters;
 public final class BackupCommand implements Runnable {
     private final Console console;
 
-    @Parameters(paramLabel = "FILE", description = "The file to write, or '-' for stdout. Only a backup of the same issuer is replaced.")
+    @Parameters(
+            paramLabel = "FILE",
+            description = "The file to write, or '-' for stdout. Only a backup of the same issuer is replaced.")
     private Path file = Path.of("");
 
     @Mixin
@@ -61,7 +63,8 @@ public final class BackupCommand implements Runnable {
                 && !Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new IOException(file + " is not a regular file; name one, or '-' for stdout");
         } else if (Files.exists(file) && Files.size(file) > 0 && !isEarlierVersionOf(backup)) {
-            throw new IOException(file + " exists, and is not a readable backup of this issuer; name another file, or remove it");
+            throw new IOException(
+                    file + " exists, and is not a readable backup of this issuer; name another file, or remove it");
         } else {
             AtomicFile.at(file).withPermissions("rw-------").write(text);
             console.print("backed up the issuer to " + file + "; keep it secret: it contains the CA's key");

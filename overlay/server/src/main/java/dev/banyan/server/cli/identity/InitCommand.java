@@ -104,11 +104,19 @@ public final class InitCommand implements Runnable {
 
     private void warnOfIgnoredOptions(Config banyan) {
         Section settings = Section.at(banyan, "");
-        if (!deployers.isEmpty() && !(settings.has("deploy.from") && settings.texts("deploy.from").containsAll(deployers))) {
-            console.error("warning: --deploy-from was not applied to the existing configuration; set banyan.deploy.from there");
+        if (!deployers.isEmpty()
+                && !(settings.has("deploy.from")
+                        && settings.texts("deploy.from").containsAll(deployers))) {
+            console.error(
+                    "warning: --deploy-from was not applied to the existing configuration; set banyan.deploy.from there");
         }
-        if (lifetime != null && lifetime.toSeconds() != IssuerSettings.from(settings.section("issuer")).certificateLifetime().toSeconds()) {
-            console.error("warning: --certificate-lifetime was not applied to the existing configuration; set banyan.issuer.certificate-lifetime there");
+        if (lifetime != null
+                && lifetime.toSeconds()
+                        != IssuerSettings.from(settings.section("issuer"))
+                                .certificateLifetime()
+                                .toSeconds()) {
+            console.error(
+                    "warning: --certificate-lifetime was not applied to the existing configuration; set banyan.issuer.certificate-lifetime there");
         }
     }
 

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.security.RootAccess;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
@@ -15,6 +14,7 @@ import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.server.cli.CommandFailedException;

@@ -1,17 +1,14 @@
 package dev.banyan.server.cli.identity;
 
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 import dev.banyan.overlay.link.Hosts;
-import java.util.Objects;
 import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Stdin;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.issuer.IssuerBackup;
 import dev.banyan.server.issuer.IssuerDirectory;
 import dev.banyan.server.issuer.TokenEntry;
@@ -23,6 +20,9 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -50,7 +50,8 @@ public final class RestoreCommand implements Runnable {
     @Option(
             names = "--directory",
             paramLabel = "DIR",
-            description = "Where to write node.conf and the node's state, as for 'banyan init' (default: the state directory that --node names, or else the backup's).")
+            description =
+                    "Where to write node.conf and the node's state, as for 'banyan init' (default: the state directory that --node names, or else the backup's).")
     private @Nullable Path directory;
 
     @Mixin
@@ -77,7 +78,8 @@ public final class RestoreCommand implements Runnable {
             console.print("  state:  " + state);
             console.print("  config: " + config + (wroteConfig ? " (from the backup)" : " (unchanged)"));
             if (!wroteConfig) {
-                written.ifPresent(copy -> console.error("warning: the backup has other settings; compare them in " + copy));
+                written.ifPresent(
+                        copy -> console.error("warning: the backup has other settings; compare them in " + copy));
             } else if (backup.hasIncludes()) {
                 console.error("warning: the backup lacks the files that " + config + " includes; restore them too");
             }
@@ -114,8 +116,9 @@ public final class RestoreCommand implements Runnable {
 
     private void warnOfTokens(IssuerBackup backup, IssuerDirectory issuer) throws IOException {
         if (backup.hasTokens() && issuer.tokens().isEmpty()) {
-            console.error("warning: the join tokens were not restored, because they may have been deleted or used up since;"
-                    + " create new ones, or repeat this with --with-tokens before you start the node");
+            console.error(
+                    "warning: the join tokens were not restored, because they may have been deleted or used up since;"
+                            + " create new ones, or repeat this with --with-tokens before you start the node");
         }
         List<String> valid = new ArrayList<>();
         for (TokenEntry token : issuer.tokens()) {

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.kubernetes;
 
-import java.nio.file.Files;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.security.Certificates;
@@ -13,6 +12,7 @@ import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.file.Files;
 import java.util.Optional;
 
 /** Obtains the join token for a pod other than the issuer's, and discards the identity of a deleted cluster. Blocking. */
@@ -56,8 +56,10 @@ final class JoiningPod {
                             "waiting for your token Secret, because this installation does not create tokens; see the value tokenSecret");
         }
         if (hasJoined && isForeign(token.get(), secret.ca())) {
- if (Files.exists(pod.state().resolveSibling("node.conf"))) {
- return Optional.of("the volume belongs to a node that was set up outside Kubernetes; choose another edge.hostPath"); }
+            if (Files.exists(pod.state().resolveSibling("node.conf"))) {
+                return Optional.of(
+                        "the volume belongs to a node that was set up outside Kubernetes; choose another edge.hostPath");
+            }
             new IdentityReset(pod.config()).run(Console.silent());
             console.print("deleted the identity of another cluster in " + pod.state() + "; the node joins again");
         }

@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.node;
 
-import dev.banyan.server.service.Watchdog;
 import com.typesafe.config.ConfigUtil;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.OverlayException;
@@ -21,6 +20,7 @@ import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.RoleConverter;
 import dev.banyan.server.daemon.NodeProcess;
 import dev.banyan.server.service.Systemd;
+import dev.banyan.server.service.Watchdog;
 import dev.banyan.tree.config.UnavailableSettingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -171,7 +171,8 @@ public final class NodeCommand implements Runnable, OwnLogging {
 
     @Override
     public void run() {
-        try (Watchdog ignored = new Watchdog(System.getenv())) { runNode();
+        try (Watchdog ignored = new Watchdog(System.getenv())) {
+            runNode();
         } catch (RuntimeException e) {
             report.failed(e);
             throw e;

@@ -1,7 +1,5 @@
 package dev.banyan.server.cli.node;
 
-import java.util.concurrent.TimeUnit;
-import java.util.function.LongSupplier;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.ExitCode;
@@ -15,7 +13,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import picocli.CommandLine.TypeConversionException;
 
 /**

@@ -1,12 +1,12 @@
 package dev.banyan.server.cli.options;
 
-import dev.banyan.server.cli.ExitCode;
 import com.typesafe.config.ConfigException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;
 import dev.banyan.server.cli.text.ShellWord;
@@ -73,7 +73,8 @@ public final class NodeOptions {
             config = installed();
         }
         if (!overrides.isEmpty() && Files.notExists(config)) {
-            throw new CommandFailedException("--set needs the missing file " + config + "; choose a place with --directory", ExitCode.USAGE);
+            throw new CommandFailedException(
+                    "--set needs the missing file " + config + "; choose a place with --directory", ExitCode.USAGE);
         }
         return config.toAbsolutePath().normalize();
     }

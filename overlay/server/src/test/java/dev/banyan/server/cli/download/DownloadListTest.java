@@ -230,7 +230,8 @@ class DownloadListTest {
     @Test
     void namesTheForgottenOption() throws IOException {
         Path list = Files.writeString(directory.resolve("urls.txt"), urls("~a"));
-        assertThat(console.run(new GetCommand(console.console()), list.toString())).isEqualTo(ExitCode.USAGE);
+        assertThat(console.run(new GetCommand(console.console()), list.toString()))
+                .isEqualTo(ExitCode.USAGE);
         assertThat(console.err()).contains("use -i " + list);
     }
 }

@@ -1,19 +1,22 @@
 package dev.banyan.server.cli.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import org.junit.jupiter.api.io.TempDir;
+
 import dev.banyan.overlay.node.config.NodeConfig;
+import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import java.nio.file.Path;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
 class InitCommandTest {
     @TempDir
     Path directory;
 
     private String init(String... options) {
-        return TokenCluster.run(Stream.concat(Stream.of("init", "--directory=" + directory), Stream.of(options)).toArray(String[]::new))
+        return TokenCluster.run(Stream.concat(Stream.of("init", "--directory=" + directory), Stream.of(options))
+                        .toArray(String[]::new))
                 .succeeds()
                 .err();
     }
@@ -22,12 +25,14 @@ class InitCommandTest {
     @CsvSource({"192.0.2.7, 7370", "192.0.2.7:7380, 0", "127.0.0.1, 0", "127.0.0.2, 0"})
     void onlyTheMainNodeOfAMachineGetsTheStandardAdminPort(String address, int port) {
         init("--address=" + address);
-        assertThat(NodeConfig.raw(directory.resolve("node.conf")).getInt("banyan.admin.port")).isEqualTo(port);
+        assertThat(NodeConfig.raw(directory.resolve("node.conf")).getInt("banyan.admin.port"))
+                .isEqualTo(port);
     }
 
     @Test
     void aRepetitionNamesTheOptionsThatItDoesNotApply() {
-        assertThat(init("--address=127.0.0.1", "--deploy-from=a", "--certificate-lifetime=1d")).doesNotContain("not applied");
+        assertThat(init("--address=127.0.0.1", "--deploy-from=a", "--certificate-lifetime=1d"))
+                .doesNotContain("not applied");
         assertThat(init("--deploy-from=b", "--certificate-lifetime=2d"))
                 .contains("--deploy-from was not applied", "--certificate-lifetime was not applied");
     }

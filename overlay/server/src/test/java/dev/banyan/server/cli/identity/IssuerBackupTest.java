@@ -1,25 +1,25 @@
 package dev.banyan.server.cli.identity;
 
-import dev.banyan.overlay.enrol.EnrolResponse;
-import java.time.Instant;
-import dev.banyan.overlay.enrol.IdentityDirectory;
-import dev.banyan.overlay.node.config.NodeConfig;
-import dev.banyan.overlay.enrol.Enrolment;
-import dev.banyan.tree.config.Section;
-import dev.banyan.overlay.enrol.Declaration;
-import java.nio.file.StandardOpenOption;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.enrol.Declaration;
+import dev.banyan.overlay.enrol.EnrolResponse;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.issuer.IssuerDirectory;
 import dev.banyan.server.issuer.TokenEntry;
+import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,7 +105,10 @@ class IssuerBackupTest {
     @Test
     void omitsTheTokensUntilTheyAreRequested() throws IOException {
         configure("new", "");
-        assertThat(cluster.at("new", "ca", "restore", backup.toString()).succeeds().err()).contains("--with-tokens");
+        assertThat(cluster.at("new", "ca", "restore", backup.toString())
+                        .succeeds()
+                        .err())
+                .contains("--with-tokens");
         assertThat(IssuerDirectory.in(state("new")).tokens()).isEmpty();
 
         restore("new").succeeds();
@@ -124,9 +127,21 @@ class IssuerBackupTest {
 
     @Test
     void restoresIntoAnotherDirectory() {
-        cluster.at("new", "ca", "restore", backup.toString(), "--set", "banyan.state-directory=" + state("new")).fails("--directory");
-        TokenCluster.run("ca", "restore", backup.toString(), "--directory", cluster.directory("new").toString()).succeeds();
-        assertThat(cluster.settings("new").config().getConfig("banyan").root().unwrapped().toString())
+        cluster.at("new", "ca", "restore", backup.toString(), "--set", "banyan.state-directory=" + state("new"))
+                .fails("--directory");
+        TokenCluster.run(
+                        "ca",
+                        "restore",
+                        backup.toString(),
+                        "--directory",
+                        cluster.directory("new").toString())
+                .succeeds();
+        assertThat(cluster.settings("new")
+                        .config()
+                        .getConfig("banyan")
+                        .root()
+                        .unwrapped()
+                        .toString())
                 .contains(state("new").toString())
                 .doesNotContain(cluster.directory("issuer").toString());
     }
@@ -135,7 +150,9 @@ class IssuerBackupTest {
     void savesTheSettingsThatItDoesNotApplyAndNamesAMissingAddress() throws IOException {
         configure("new", "banyan { name = issuer, link.host = \"192.0.2.7\" }");
         assertThat(restore("new").succeeds().err()).contains("node.conf.from-backup", "192.0.2.7", "init --address");
-        assertThat(cluster.directory("new").resolve("node.conf.from-backup")).content().contains("require-signature");
+        assertThat(cluster.directory("new").resolve("node.conf.from-backup"))
+                .content()
+                .contains("require-signature");
     }
 
     @Test
@@ -246,16 +263,25 @@ class IssuerBackupTest {
     @Test
     void aNodeThatJoinsAMovedIssuerAgainUsesItAsASeed() throws IOException {
         IdentityDirectory identity = cluster.identity("issuer");
-        Files.writeString(cluster.config("issuer"), "banyan.edge-seeds = [\"127.0.0.1:7360\"]", StandardOpenOption.APPEND);
+        Files.writeString(
+                cluster.config("issuer"), "banyan.edge-seeds = [\"127.0.0.1:7360\"]", StandardOpenOption.APPEND);
         IssuerDirectory issuer = IssuerDirectory.in(state("issuer"));
         List<String> moved = List.of("127.0.0.9:7360");
 
         identity.store(
                 "issuer",
-                new EnrolResponse.Granted(List.of(identity.certificate()), List.of(issuer.ca().read().certificate()), "banyan", List.of(), moved, Instant.now(), List.of()),
+                new EnrolResponse.Granted(
+                        List.of(identity.certificate()),
+                        List.of(issuer.ca().read().certificate()),
+                        "banyan",
+                        List.of(),
+                        moved,
+                        Instant.now(),
+                        List.of()),
                 issuer.at(moved),
                 Declaration.of("", Section.at(cluster.settings("issuer").config(), "banyan")));
 
-        assertThat(Enrolment.complete(NodeConfig.raw(cluster.config("issuer"))).getStringList("banyan.edge-seeds")).containsAll(moved);
+        assertThat(Enrolment.complete(NodeConfig.raw(cluster.config("issuer"))).getStringList("banyan.edge-seeds"))
+                .containsAll(moved);
     }
 }

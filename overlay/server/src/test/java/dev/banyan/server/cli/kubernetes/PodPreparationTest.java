@@ -113,19 +113,19 @@ class PodPreparationTest {
     }
 
     @Test
- void theIdentityOfAHostsOwnNodeIsKept() throws IOException {
-prepare(ISSUER);
-enrol("m1", token("m1").issuer());
-Files.createFile(directory.resolve("m1/node.conf"));
-objects.clear();
-RecursiveDelete.delete(directory.resolve(ISSUER));
-prepare(ISSUER);
+    void theIdentityOfAHostsOwnNodeIsKept() throws IOException {
+        prepare(ISSUER);
+        enrol("m1", token("m1").issuer());
+        Files.createFile(directory.resolve("m1/node.conf"));
+        objects.clear();
+        RecursiveDelete.delete(directory.resolve(ISSUER));
+        prepare(ISSUER);
 
-assertThat(prepare("m1")).get().asString().contains("edge.hostPath");
-assertThat(pod("m1").identity().exists()).isTrue();
-}
+        assertThat(prepare("m1")).get().asString().contains("edge.hostPath");
+        assertThat(pod("m1").identity().exists()).isTrue();
+    }
 
-@Test
+    @Test
     void anIdentitySurvivesAMoveOfTheIssuer() throws IOException {
         prepare(ISSUER);
         enrol("m1", new IssuerLocation(token("m1").issuer().addresses(), "ab".repeat(32)));

@@ -1,11 +1,11 @@
 package dev.banyan.server.cli.node;
 
-import java.time.Duration;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.server.cli.CommandFailedException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,7 +81,9 @@ class StartReportTest {
 
         start("0s", "no seed");
         assertThat(sent).hasSize(2).endsWith(List.of("READY=1", "STATUS=node a"));
-        assertThat(sent.get(0).toString()).contains("EXTEND_TIMEOUT_USEC=360000000", "not ready", "no seed").doesNotContain("READY=1");
+        assertThat(sent.get(0).toString())
+                .contains("EXTEND_TIMEOUT_USEC=360000000", "not ready", "no seed")
+                .doesNotContain("READY=1");
 
         assertThatThrownBy(() -> start("0s", "no seed")).hasMessageContaining("no seed");
     }
