@@ -172,7 +172,7 @@ public final class CborCodec<T> {
             return in.getIntValue();
         } else if (token != null && token.isNumeric() && (declared == float.class || declared == Float.class)) {
             return in.getFloatValue();
-        } else if (token != null && token.isBoolean() && declared == boolean.class) {
+        } else if (token != null && token.isBoolean() && (declared == boolean.class || declared == Boolean.class)) {
             return in.getBooleanValue();
         } else if (token == JsonToken.VALUE_STRING && declared == String.class) {
             return in.getText();

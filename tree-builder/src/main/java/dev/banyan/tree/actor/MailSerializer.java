@@ -18,15 +18,16 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MailSerializer extends SerializerWithStringManifest {
     private final int identifier;
-    private final ObjectMapper mapper;
+    private final ExtendedActorSystem system;
     private final Optional<UnknownMail.Counter> unknown;
     private final Map<String, Class<?>> classes = new HashMap<>();
     private final Map<Class<?>, String> names = new HashMap<>();
+    private @Nullable ObjectMapper mapper;
 
     /** Called by Pekko, with the serializer's name in {@code pekko.actor.serializers}. */
     public MailSerializer(ExtendedActorSystem system, String binding) {
         identifier = system.settings().config().getInt("pekko.actor.serialization-identifiers." + binding);
-        mapper = MailMapper.create(system);
+        this.system = system;
         unknown = system.settings().setup().get(UnknownMail.Counter.class);
         system.settings()
                 .config()
@@ -39,6 +40,14 @@ public final class MailSerializer extends SerializerWithStringManifest {
                     classes.put(name, known);
                     names.put(known, name);
                 });
+    }
+
+    /** Created on first use, because the only core node of a cluster never needs it. */
+    private synchronized ObjectMapper mapper() {
+        if (mapper == null) {
+            mapper = MailMapper.create(system);
+        }
+        return mapper;
     }
 
     private static Class<?> load(String type, ClassLoader loader) {
@@ -66,7 +75,7 @@ public final class MailSerializer extends SerializerWithStringManifest {
     @Override
     public byte[] toBinary(Object mail) {
         try {
-            return mapper.writeValueAsBytes(mail);
+            return mapper().writeValueAsBytes(mail);
         } catch (IOException e) {
             throw new IllegalArgumentException("cannot serialize " + mail, e);
         }
@@ -79,7 +88,7 @@ public final class MailSerializer extends SerializerWithStringManifest {
             return unknown(name);
         }
         try {
-            return mapper.readValue(bytes, type);
+            return mapper().readValue(bytes, type);
         } catch (InvalidTypeIdException e) {
             return unknown(name + " " + e.getTypeId());
         } catch (IOException | RuntimeException e) {

@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.Enumeration;
 import java.util.List;
 import java.util.jar.JarFile;
+import java.util.regex.Pattern;
 
 /**
  * The class loader by which settings and classes of the application are found. Usually it is the thread's. But a thread of the common pool
@@ -13,7 +14,7 @@ import java.util.jar.JarFile;
  */
 public final class ApplicationLoader {
     /** One for all nodes, since the library for settings parses all defaults anew for each other loader. */
-    private static final ClassLoader OWN = new PekkoManifestsOnly(ApplicationLoader.class.getClassLoader());
+    private static final ClassLoader OWN = new ReducedResources(ApplicationLoader.class.getClassLoader());
 
     private ApplicationLoader() {}
 
@@ -38,14 +39,17 @@ public final class ApplicationLoader {
 
     /**
      * Each ActorSystem reads the manifests of all jars to compare the versions of Pekko's parts. Java checks the signature of a signed jar on that
-     * occasion, which takes a tenth of a node's start with BouncyCastle on the class path.
+     * occasion, which takes a tenth of a node's start with BouncyCastle on the class path. Pekko's defaults, four fifths of which are comments,
+     * are served without them.
      */
-    private static final class PekkoManifestsOnly extends ClassLoader {
+    private static final class ReducedResources extends ClassLoader {
+        private static final Pattern PEKKO_JAR = Pattern.compile("/pekko-[^/]*\\.jar!/[^/]*$");
+
         static {
             registerAsParallelCapable();
         }
 
-        PekkoManifestsOnly(ClassLoader parent) {
+        ReducedResources(ClassLoader parent) {
             super(parent);
         }
 
@@ -54,6 +58,12 @@ public final class ApplicationLoader {
             List<URL> found = Collections.list(super.getResources(name));
             if (name.equals(JarFile.MANIFEST_NAME)) {
                 found.removeIf(url -> !url.getPath().contains("pekko"));
+            } else if (name.equals("reference.conf")) {
+                for (int i = 0; i < found.size(); i++) {
+                    if (PEKKO_JAR.matcher(found.get(i).getPath()).find()) {
+                        found.set(i, UncommentedFile.of(found.get(i)));
+                    }
+                }
             }
             return Collections.enumeration(found);
         }

@@ -23,7 +23,6 @@ public final class KnownKeys {
     private final String root;
     private final ConfigObject defaults;
     private final List<String> freeForm;
-    private final SortedSet<String> known = new TreeSet<>();
 
     /**
      * The keys below {@code root} that have a default.
@@ -36,15 +35,14 @@ public final class KnownKeys {
         this.root = root;
         this.defaults = reference.withOnlyPath(root).root();
         this.freeForm = List.copyOf(freeForm);
-        collect(defaults, "");
     }
 
-    private void collect(ConfigObject object, String path) {
+    private void collect(ConfigObject object, String path, SortedSet<String> known) {
         object.forEach((name, value) -> {
             String key = below(path, name);
             known.add(key);
             if (value instanceof ConfigObject inner && !freeForm.contains(key)) {
-                collect(inner, key);
+                collect(inner, key, known);
             }
         });
     }
@@ -101,6 +99,8 @@ public final class KnownKeys {
 
     /** The known key of the least distance, if that is small or the key stands in the wrong section only. */
     private Optional<String> nearest(String key) {
+        SortedSet<String> known = new TreeSet<>();
+        collect(defaults, "", known);
         return known.stream()
                 .filter(candidate ->
                         distance(key, candidate) <= NEAR || lastName(key).equals(lastName(candidate)))

@@ -252,17 +252,21 @@ public final class Section {
 
     private <T> T read(String key, String allowed, Function<Config, T> as, Predicate<T> isAllowed) {
         ConfigValue value = value(key, allowed);
-        String reason = allowed + ", was " + Refusal.shown(value);
+
         T read;
         try {
             read = as.apply(value.atKey(VALUE));
         } catch (ConfigException | ArithmeticException | IllegalArgumentException e) {
-            throw Refusal.of(value.origin(), full(key), reason, e);
+            throw Refusal.of(value.origin(), full(key), reason(allowed, value), e);
         }
         if (!isAllowed.test(read)) {
-            throw Refusal.of(value.origin(), full(key), reason);
+            throw Refusal.of(value.origin(), full(key), reason(allowed, value));
         }
         return read;
+    }
+
+    private static String reason(String allowed, ConfigValue value) {
+        return allowed + ", was " + Refusal.shown(value);
     }
 
     private ConfigValue value(String key, String allowed) {

@@ -86,9 +86,8 @@ public final class NodeConfig {
         Config asked = Overrides.parse(overrides);
         try {
             OverlaySettings settings = OverlaySettings.of(asked.withFallback(parsed));
-            KnownKeys known = new KnownKeys(allKeys(), ROOT, FREE_FORM);
-            known.check(parsed.resolveWith(settings.config()));
-            known.check(asked.resolveWith(settings.config()));
+            checkKeys(parsed.resolveWith(settings.config()), ConfigFactory.empty());
+            checkKeys(asked.resolveWith(settings.config()), ConfigFactory.empty());
             return PekkoConfig.standalone(new OverlaySettings(Enrolment.complete(settings.config())));
         } catch (ConfigException.UnresolvedSubstitution e) {
             throw new ConfigException.Generic(e.getMessage() + "; set it, or write ${?...} to make it optional", e);
@@ -170,8 +169,17 @@ public final class NodeConfig {
      * @throws ConfigException for the first unknown key
      */
     public static void refuseUnknownKeys(Config config) {
-        new KnownKeys(ConfigFactory.systemProperties().withFallback(allKeys()), ROOT, FREE_FORM)
-                .check(config.withOnlyPath(ROOT));
+        checkKeys(config.withOnlyPath(ROOT), ConfigFactory.systemProperties());
+    }
+
+    /** Lists the advanced settings only if reference.conf lacks a key, because few configurations have any. */
+    private static void checkKeys(Config config, Config exempt) {
+        try {
+            new KnownKeys(exempt.withFallback(ConfigFactory.defaultReference(ApplicationLoader.own())), ROOT, FREE_FORM)
+                    .check(config);
+        } catch (ConfigException notInReference) {
+            new KnownKeys(exempt.withFallback(allKeys()), ROOT, FREE_FORM).check(config);
+        }
     }
 
     private static Config parse(Path file) {

@@ -38,10 +38,13 @@ public final class PekkoConfig {
             ConfigFactory.parseResources(PekkoConfig.class.getClassLoader(), "banyan-light.conf");
 
     private static final String EXTENSIONS = "pekko.library-extensions";
+    private static final String TYPED_EXTENSIONS = "pekko.actor.typed.library-extensions";
 
-    /** An edge node serializes nothing with Pekko, and that extension would load the serializers of remoting and the cluster. */
+    /** An edge node can run without these extensions. That for serialization would load the serializers of remoting and the cluster. */
     private static final List<String> LOADED_ON_DEMAND = List.of(
-            "org.apache.pekko.serialization.SerializationExtension$", "org.apache.pekko.stream.SystemMaterializer$");
+            "org.apache.pekko.serialization.SerializationExtension$",
+            "org.apache.pekko.stream.SystemMaterializer$",
+            "org.apache.pekko.actor.typed.receptionist.Receptionist$");
 
     private PekkoConfig() {}
 
@@ -79,7 +82,7 @@ public final class PekkoConfig {
     /** The configuration of an edge node's local ActorSystem. */
     public static Config ofEdge(NodeSettings settings, Config config) {
         Config local = over(ConfigFactory.parseString("pekko.actor.provider = local"), settings, config);
-        return without(local, EXTENSIONS, LOADED_ON_DEMAND);
+        return without(without(local, EXTENSIONS, LOADED_ON_DEMAND), TYPED_EXTENSIONS, LOADED_ON_DEMAND);
     }
 
     private static Config without(Config config, String key, List<String> unwanted) {
@@ -148,6 +151,10 @@ public final class PekkoConfig {
 
     /** Unlike {@link ConfigFactory#defaultReference}, without Pekko's keys among the system properties. */
     private static Config defaults() {
+        if (!ConfigFactory.systemProperties().hasPath("pekko")) {
+            // Cached, and already resolved.
+            return ConfigFactory.defaultReference(ApplicationLoader.find());
+        }
         return ConfigFactory.systemProperties()
                 .withoutPath("pekko")
                 .withFallback(ConfigFactory.defaultReferenceUnresolved(ApplicationLoader.find()))
