@@ -66,6 +66,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
     private final RandomGenerator random;
     private final TransferCore core;
+    private boolean batchOpen;
     private final CoreInspection inside;
     private final boolean isSource;
     private final long lowWaterBytes;
@@ -208,6 +209,18 @@ public final class SimTransfer implements SimLinks.Owner {
         for (TransferEffect effect : effects) {
             effect.accept(runner);
         }
+    }
+
+    /** The inputs of one instant form a batch, as those of one turn of a node's event loop do. */
+    private void batch(TransferCore.Call call) {
+        if (!batchOpen) {
+            batchOpen = true;
+            shell.after(0, () -> {
+                batchOpen = false;
+                carryOut(core.tick(shell.now()));
+            });
+        }
+        carryOut(core.batch(shell.now(), call));
     }
 
     void planned(List<Optional<NodeId>> parents) {
@@ -391,7 +404,7 @@ public final class SimTransfer implements SimLinks.Owner {
             if (bulk.writtenBytes > lowWaterBytes) {
                 bulk.unsent.add(index);
             } else {
-                shell.after(0, () -> carryOut(core.sendDone(shell.now(), effect.link(), index)));
+                shell.after(0, () -> batch((present, now) -> present.sendDone(now, effect.link(), index)));
             }
         }
 
@@ -408,7 +421,7 @@ public final class SimTransfer implements SimLinks.Owner {
                     inMemory.clear(index);
                     carryOut(core.chunkRejected(shell.now(), index));
                 } else {
-                    carryOut(core.chunkVerified(shell.now(), index));
+                    batch((present, now) -> present.chunkVerified(now, index));
                     if (effect.store()) {
                         store(index, chunk.bytes());
                     }
@@ -427,7 +440,7 @@ public final class SimTransfer implements SimLinks.Owner {
                     inFile.set(index);
                     keep(index);
                 }
-                carryOut(core.chunkStored(shell.now(), index));
+                batch((present, now) -> present.chunkStored(now, index));
             });
         }
 

@@ -140,7 +140,7 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public void drained(Link from) {
-        runner.execute(() -> runner.drained(this));
+        runner.executeInThisTurn(() -> runner.drained(this));
     }
 
     @Override

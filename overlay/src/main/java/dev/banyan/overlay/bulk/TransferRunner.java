@@ -16,6 +16,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkListener;
+import dev.banyan.overlay.link.LinkLoops;
 import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.LinkRole;
@@ -107,6 +108,7 @@ public final class TransferRunner {
     private final long inboxLimitBytes;
     private int lastLinkNumber;
     private boolean handling;
+    private boolean batchOpen;
     private boolean over;
     private boolean keepsCopy;
 
@@ -144,8 +146,8 @@ public final class TransferRunner {
                 wiring.loop(),
                 wiring.nanoClock());
         intake = new ChunkIntake(
-                core.header(), disk, writes, core::lacksChunks, memory, pages, meter, wiring, this::handle);
-        sender = new ChunkSender(wiring, file, disk, memory, meter, this::handle);
+                core.header(), disk, writes, core::lacksChunks, memory, pages, meter, wiring, this::batch);
+        sender = new ChunkSender(wiring, file, disk, memory, meter, this::batch);
         wake = new Alarm(wiring.loop(), wiring.nanoClock(), () -> handle(TransferCore::tick));
         snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
         recovery = new Recovery(new PatchRestore.Wiring(this, wiring, file, disk, pages, savings), meter, core::lacks);
@@ -462,16 +464,32 @@ public final class TransferRunner {
      */
     void execute(Runnable task) {
         try {
-            wiring.loop().execute(() -> {
-                try {
-                    task.run();
-                } catch (RuntimeException e) {
-                    crash(e);
-                }
-            });
+            wiring.loop().execute(guarded(task));
         } catch (RejectedExecutionException e) {
             LOG.debug("{}: the event loop has shut down", core.header().id());
         }
+    }
+
+    /**
+     * As {@link #execute}, but ahead of received chunks that still wait for verification. A relay that is short of CPU time would otherwise send almost
+     * nothing until it has worked through its window, and report that as the rate of its uplink.
+     */
+    void executeInThisTurn(Runnable task) {
+        if (wiring.loop().inEventLoop() && !wiring.loop().isShuttingDown()) {
+            LinkLoops.atEndOfTurn(wiring.loop(), guarded(task));
+        } else {
+            execute(task);
+        }
+    }
+
+    private Runnable guarded(Runnable task) {
+        return () -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                crash(e);
+            }
+        };
     }
 
     void opened(BulkLinkPort port, Link link) {
@@ -506,7 +524,12 @@ public final class TransferRunner {
     }
 
     void received(BulkLinkPort port, BulkFrame frame) {
-        handle((core, now) -> core.frameReceived(now, port.number(), frame));
+        TransferCore.Call call = (core, now) -> core.frameReceived(now, port.number(), frame);
+        if (frame instanceof BulkFrame.Have || frame instanceof BulkFrame.Grant) {
+            batch(call);
+        } else {
+            handle(call);
+        }
     }
 
     void receivedPage(BulkLinkPort port, DecodedFrame.Page page, ByteBuf payload) {
@@ -526,7 +549,7 @@ public final class TransferRunner {
         int wireBytes = payload.readableBytes() - BulkCodec.INDEX_BYTES;
         meter.received(port, wireBytes);
         long handle = intake.hold(payload, chunk.compressed());
-        handle((core, now) -> core.chunkReceived(now, port.number(), chunk.index(), chunk.bytes(), wireBytes, handle));
+        batch((core, now) -> core.chunkReceived(now, port.number(), chunk.index(), chunk.bytes(), wireBytes, handle));
     }
 
     void countMalformed() {
@@ -559,11 +582,23 @@ public final class TransferRunner {
         } finally {
             handling = false;
         }
-        if (!over) {
+        if (!over && !batchOpen) {
             tellReadable();
             wake.at(core.nextWakeNanos());
             publishSoon();
         }
+    }
+
+    /** As {@link #handle}, for the inputs that every chunk causes. Those of one turn of the event loop form a batch. */
+    private void batch(TransferCore.Call call) {
+        if (!batchOpen && !over) {
+            batchOpen = true;
+            executeInThisTurn(() -> {
+                batchOpen = false;
+                handle(TransferCore::tick);
+            });
+        }
+        handle((core, now) -> core.batch(now, call));
     }
 
     private void publishSoon() {
@@ -580,7 +615,7 @@ public final class TransferRunner {
     }
 
     private void chunkStored(int index) {
-        handle((core, now) -> core.chunkStored(now, index));
+        batch((core, now) -> core.chunkStored(now, index));
     }
 
     private void storeFailed(String reason) {

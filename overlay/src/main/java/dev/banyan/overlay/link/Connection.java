@@ -1,5 +1,6 @@
 package dev.banyan.overlay.link;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.link.emulation.DelayLine;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.FrameDecoder;
@@ -43,6 +44,8 @@ import org.jspecify.annotations.Nullable;
  * event loop, except where noted.
  */
 final class Connection extends ChannelInboundHandlerAdapter {
+    private static final int FILE_WRAP_BYTES = 256 << 10;
+
     private final LinkRuntime runtime;
     private final Channel channel;
     private final FrameDecoder decoder;
@@ -178,6 +181,15 @@ final class Connection extends ChannelInboundHandlerAdapter {
                     }
                     target.execute(then);
                 }));
+    }
+
+    /** Prepares for large frames. TLS then writes many records into one buffer. */
+    void carryFiles() {
+        channel.config().setAllocator(BufferPools.FILES);
+
+        if (tls != null) {
+            tls.setWrapDataSize(FILE_WRAP_BYTES);
+        }
     }
 
     void become(Stage next) {

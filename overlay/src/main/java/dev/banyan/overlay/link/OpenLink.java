@@ -1,6 +1,5 @@
 package dev.banyan.overlay.link;
 
-import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.FrameEncoder;
 import dev.banyan.overlay.link.frame.FrameRules;
@@ -86,7 +85,7 @@ final class OpenLink implements Link, Stage {
                 : Outbound.direct(connection.channel(), this::written);
         if (bulk) {
             connection.channel().pipeline().addFirst(runtime.downLimit());
-            connection.channel().config().setAllocator(BufferPools.FILES);
+            connection.carryFiles();
         }
         this.ahead = new SendAhead(connection.channel(), settings, runtime.now());
         this.liveness = new LinkLiveness(settings.liveness(), runtime.now());

@@ -83,6 +83,9 @@ public final class SparseFile implements CopyContent {
 
     /** Whether there are only zeros up to the end of the block; other content mostly shows that with its first bytes. */
     private static boolean isZeroBlock(long position, ByteBuf bytes, int from) {
+        if (bytes.getByte(bytes.readerIndex() + from) != 0) {
+            return false;
+        }
         int length = blockEnd(position, from, bytes.readableBytes()) - from;
         return ByteBufUtil.equals(bytes, bytes.readerIndex() + from, ZERO_BLOCK, 0, length);
     }

@@ -41,6 +41,7 @@ public final class TransferCore {
     private final Completion completion;
     private final HoldBack holdBack;
     private final LocalCopy copy;
+    private boolean batching;
 
     private TransferCore(
             TransferHeader header, TransferSettings settings, boolean isSource, Optional<NodeId> learntFrom) {
@@ -170,6 +171,19 @@ public final class TransferCore {
     public List<TransferEffect> tick(long nowNanos) {
         state.nowNanos = nowNanos;
         return update();
+    }
+
+    /**
+     * Passes one input of a batch, and returns only its immediate effects. The shell ends the batch with {@link #tick} as soon as no further input is
+     * ready. What to send, grant and report is then decided once for all of them.
+     */
+    public List<TransferEffect> batch(long nowNanos, Call call) {
+        batching = true;
+        try {
+            return call.on(this, nowNanos);
+        } finally {
+            batching = false;
+        }
     }
 
     // ---- links
@@ -468,7 +482,7 @@ public final class TransferCore {
     // ---- what follows from it
 
     private List<TransferEffect> update() {
-        if (!state.over && !state.recovering) {
+        if (!state.over && !state.recovering && !batching) {
             state.end.update();
             pulls.expire();
             relay.update();

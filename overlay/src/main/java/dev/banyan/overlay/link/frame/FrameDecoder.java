@@ -121,7 +121,7 @@ public final class FrameDecoder {
             if (!in.isReadable()) {
                 return;
             }
-            parts = new FramePieces(allocator, payloadBytes);
+            parts = new FramePieces(allocator, payloadBytes, type == FrameTypes.BULK_CHUNK_FIRST);
             pieces = parts;
         }
         parts.take(in);

@@ -14,12 +14,18 @@ final class FramePieces {
     private static final int PIN_FACTOR = 4;
     private static final int TAIL_BYTES = 65_536;
 
+    /** A chunk of 64 KiB and its index. */
+    private static final int CONTIGUOUS_BYTES_MAX = TAIL_BYTES + Integer.BYTES;
+
     private final ByteBufAllocator allocator;
+    private final boolean contiguous;
     private int missingBytes;
     private @Nullable CompositeByteBuf whole;
     private @Nullable ByteBuf tail;
 
-    FramePieces(ByteBufAllocator allocator, int payloadBytes) {
+    /** @param isChunk a small chunk is copied into one buffer, which costs less than hashing, writing and encrypting its pieces */
+    FramePieces(ByteBufAllocator allocator, int payloadBytes, boolean isChunk) {
+        this.contiguous = isChunk && payloadBytes <= CONTIGUOUS_BYTES_MAX;
         this.allocator = allocator;
         this.missingBytes = payloadBytes;
     }
@@ -27,7 +33,7 @@ final class FramePieces {
     /** Takes what belongs to this frame out of a received buffer, which stays the caller's. */
     void take(ByteBuf in) {
         int bytes = Math.min(missingBytes, in.readableBytes());
-        if ((long) bytes * PIN_FACTOR >= in.capacity()) {
+        if (!contiguous && (long) bytes * PIN_FACTOR >= in.capacity()) {
             append(in.readRetainedSlice(bytes));
             missingBytes -= bytes;
         } else {
@@ -68,7 +74,7 @@ final class FramePieces {
         while (left > 0) {
             ByteBuf target = tail;
             if (target == null) {
-                int room = Math.min(missingBytes, TAIL_BYTES);
+                int room = contiguous ? missingBytes : Math.min(missingBytes, TAIL_BYTES);
                 target = allocator.ioBuffer(room, room);
                 tail = target;
             }

@@ -506,4 +506,21 @@ class TransferCoreTest {
                 .extracting(TransferEffect.Drop::reason)
                 .containsExactly(TransferEffect.DropReason.PROTOCOL_ERROR);
     }
+
+    @Test
+    void relaysTheChunksOfABatchTogetherAtItsEnd() {
+        CoreProbe relay =
+                CoreProbe.receiver().openParent(Bitmap.all(300)).pages(UP).openChild(DOWN, Bitmap.none(300));
+        List<Integer> chunks = List.of(0, 1, 2);
+        chunks.forEach(index -> relay.chunk(UP, index));
+
+        for (int index : chunks) {
+            assertThat(relay.core.batch(relay.nowNanos, (core, now) -> core.chunkVerified(now, index)))
+                    .isEmpty();
+        }
+
+        assertThat(relay.after(0).effects(TransferEffect.SendChunk.class))
+                .extracting(TransferEffect.SendChunk::index)
+                .isEqualTo(chunks);
+    }
 }

@@ -12,6 +12,7 @@ import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
@@ -213,5 +214,20 @@ class FrameDecoderTest {
         feed(decoder, input);
         feed(decoder, input);
         return List.copyOf(faults);
+    }
+
+    @Test
+    void joinsThePiecesOfASmallChunkInOneBuffer() {
+        byte[] payload = random(new Random(1), 65_540);
+        byte[] wire = encoded(FrameTypes.BULK_CHUNK_FIRST, payload);
+        FrameDecoder decoder = decoder(BULK);
+
+        feed(decoder, Arrays.copyOf(wire, 30_000));
+        feed(decoder, Arrays.copyOfRange(wire, 30_000, wire.length));
+
+        ByteBuf chunk = frames.remove(0).payload();
+        assertThat(chunk.nioBufferCount()).isOne();
+        assertThat(ByteBufUtil.getBytes(chunk)).isEqualTo(payload);
+        assertThat(chunk.release()).isTrue();
     }
 }
