@@ -83,6 +83,7 @@ public final class StripePlanner {
     private boolean star;
 
     private boolean limited;
+    private boolean isForest;
     private double runningSeconds;
     /** Whether it is due for nothing but what members tell that they can receive and send. */
     private boolean onlyForRates;
@@ -295,7 +296,12 @@ public final class StripePlanner {
                 .toList();
         deal(willing.size(), roster);
         int interiors = willing.size() / stripes;
-        return interiors > 1 ? inForest(roster, weak, interiors) : relays.seats(roster, willing);
+        boolean wasForest = isForest;
+        isForest = interiors > 1;
+        if (wasForest && !isForest && latest != null) {
+            relays.continueFrom(latest);
+        }
+        return isForest ? inForest(roster, weak, interiors) : relays.seats(roster, willing);
     }
 
     /** Takes the number of stripes with which the plan takes least time, if it is not much the same. */

@@ -50,6 +50,21 @@ final class StripeRelays {
         return seats;
     }
 
+    /** Keeps the source's children of a plan as the relays. Another member would lack chunks that the source has already sent. */
+    void continueFrom(StripePlan plan) {
+        if (plan.stripeCount() != stripes) {
+            return;
+        }
+        int sourceSeat = plan.seatOf(source).orElseThrow();
+        for (StripePlan.Seat seat : plan.seats()) {
+            for (int stripe = 0; stripe < stripes; stripe++) {
+                if (seat.node().isDialable() && seat.parents().get(stripe) == sourceSeat) {
+                    relays.put(stripe, seat.node());
+                }
+            }
+        }
+    }
+
     /** Stripes without a relay go to those that have fewest. */
     private void appoint(List<NodeId> willing) {
         relays.values().retainAll(willing);

@@ -345,4 +345,22 @@ class StripePlannerTest {
         assertThat(planner.isDue(roster)).isFalse();
         assertThat(planner.plan(roster, VERSION)).isEmpty();
     }
+
+    @Test
+    void theSourceKeepsItsChildrenWhenOtherMembersTurnOutToBeSlow() {
+        NavigableMap<NodeId, RosterMember> roster = rosterWithWeak(9, 0, AccessRate.UNKNOWN);
+        StripePlanner planner = planner(0, 4);
+        StripePlan before = planner.plan(roster, VERSION).orElseThrow();
+        List<NodeId> children =
+                IntStream.range(0, 4).mapToObj(stripe -> relay(before, stripe)).toList();
+        IntStream.rangeClosed(1, 8)
+                .filter(member -> !children.contains(node(member)))
+                .forEach(member -> told(roster, member, new AccessRate(80, 5, true)));
+
+        StripePlan after = planner.plan(roster, VERSION).orElseThrow();
+
+        assertThat(after.seats()).isNotEqualTo(before.seats());
+        assertThat(IntStream.range(0, 4).mapToObj(stripe -> relay(after, stripe)))
+                .containsExactlyElementsOf(children);
+    }
 }
