@@ -530,7 +530,7 @@
           <forkCount>${banyan.test.forks}</forkCount>
           <!-- Tests provoke warnings on purpose. Their output is in target/surefire-reports. -->
           <redirectTestOutputToFile>${banyan.test.quiet}</redirectTestOutputToFile>
-          <!-- Outside the test resources, which other modules share, so that it does not hide the server's logback.xml. -->
+          <!-- Outside the test resources, which other modules share, so that it applies only to its own module. -->
           <additionalClasspathElements>
             <element>${banyan.test.logging}</element>
           </additionalClasspathElements>

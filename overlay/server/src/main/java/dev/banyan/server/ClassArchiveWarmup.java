@@ -12,19 +12,25 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.cli.Console;
-import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.daemon.StandaloneNode;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Properties;
 import java.util.ServiceLoader;
+import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -38,6 +44,7 @@ import java.util.stream.Stream;
  */
 final class ClassArchiveWarmup {
     private static final long STEP_SECONDS = 30;
+    private static final String LOOPBACK = "127.0.0.1";
     private static final List<String> COMMANDS = List.of("status", "members", "tree", "transfers", "limits", "journal");
     private static final int FILE_BYTES = 3 << 20;
 
@@ -48,11 +55,14 @@ final class ClassArchiveWarmup {
         int code = 1;
         Path home = Files.createTempDirectory("banyan-rehearsal");
         try {
-            LogLevel.off.apply();
+            DnsCache.shorten();
             run(home);
+            LogLevel.off.apply();
             repair();
             warmUpProviders(home);
             code = 0;
+        } catch (IOException | RuntimeException e) {
+            System.err.println("warm-up failed: " + e);
         } finally {
             try (Stream<Path> all = Files.walk(home)) {
                 all.sorted(Comparator.reverseOrder())
@@ -73,39 +83,70 @@ final class ClassArchiveWarmup {
         }
     }
 
+    /** Uses the recommended set-up: an issuer, and an edge node that has joined it with a token. */
     private static void run(Path home) throws IOException {
-        try (Overlay founder = Overlay.start(OverlaySettings.load().withName("rehearsal-1"))) {
-            Path config = Files.writeString(home.resolve("node.conf"), """
-                    banyan {
-                      name = rehearsal-2
-                      group = rehearsal
-                      seed-nodes = ["%s"]
-                      state-directory = %s
-                      bulk.receive-directory = %s
-                    }
-                    """.formatted(
-                            founder.controlAddress(),
-                            Json.line(home.resolve("state").toString()),
-                            Json.line(home.resolve("received").toString())));
-            StandaloneNode node = StandaloneNode.start(NodeConfig.load(config, List.of()));
-            Group group = await(founder.join("rehearsal"));
-            await(group.awaitMembers(2, Duration.ofSeconds(STEP_SECONDS)));
-            Path file = Files.write(home.resolve("file"), new byte[FILE_BYTES]);
-            await(group.send(file).completion());
-            await(group.topic("news", TopicCodec.text())
+        Path coreHome = home.resolve("core");
+        Path edgeHome = home.resolve("edge");
+        Path core = coreHome.resolve("node.conf");
+        Path edge = edgeHome.resolve("node.conf");
+        setUp(coreHome, "init");
+        try (StandaloneNode issuer = start(core)) {
+            setUp(edgeHome, "join", token(core));
+            CompletableFuture<Integer> member = CompletableFuture.supplyAsync(
+                    () -> Main.run(Console.silent(), "node", "--config", edge.toString()),
+                    task -> new Thread(task, "edge").start());
+            await(issuer.group().awaitMembers(2, Duration.ofSeconds(STEP_SECONDS)));
+            issuer.obstacle();
+            Path directory = Files.createDirectory(home.resolve("directory"));
+            byte[] content = new byte[FILE_BYTES];
+            new SplittableRandom(0).nextBytes(content);
+            Path file = Files.write(directory.resolve("file"), content);
+            await(issuer.group().send(file).completion());
+            await(issuer.group()
+                    .topic("news", TopicCodec.text())
                     .publisher(PublisherOptions.defaults().withAck(Ack.ALL))
                     .publish("hello"));
             for (String command : COMMANDS) {
-                command(config, command);
-                command(config, command, "--json");
+                command(core, command);
+                command(edge, command, "--json");
             }
-            Path directory = Files.createDirectory(home.resolve("directory"));
-            Files.copy(file, directory.resolve("file"));
-            await(group.send(directory).completion());
-            command(config, "send", file.toString(), "--wait", "none");
-            get(config, home.resolve("fetched"));
-            node.close();
+            await(issuer.group().send(directory).completion());
+            command(core, "send", file.toString(), "--timeout", STEP_SECONDS + "s");
+            get(edge, home.resolve("fetched"));
+            command(edge, "leave");
+            await(member);
         }
+    }
+
+    /** Runs 'init' or 'join' for a node on free ports of the loopback address. */
+    private static void setUp(Path home, String... words) throws IOException {
+        InetAddress loopback = InetAddress.getAllByName(LOOPBACK)[0];
+        try (ServerSocket link = new ServerSocket(0, 1, loopback);
+                ServerSocket control = new ServerSocket(0, 1, loopback)) {
+            Files.writeString(
+                    Files.createDirectory(home).resolve("node.conf"),
+                    "banyan { name = " + home.getFileName() + ", link.port = " + link.getLocalPort()
+                            + ", control.port = " + control.getLocalPort() + " }\n");
+            Main.run(Console.silent(), with(words, "--directory", home.toString(), "--address", LOOPBACK));
+        }
+    }
+
+    private static StandaloneNode start(Path config) {
+        // Loopback would otherwise be too fast for compression.
+        return StandaloneNode.start(NodeConfig.load(config, List.of("banyan.bulk.patch=always")));
+    }
+
+    private static String token(Path issuer) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        Console console =
+                new Console(out, OutputStream.nullOutputStream(), Console.Features.of(new Properties(), Map.of()));
+        Main.run(console, "token", "create", "--node", issuer.toString());
+        String joinCommand = out.toString(StandardCharsets.UTF_8).strip();
+        return joinCommand.substring(joinCommand.lastIndexOf(' ') + 1);
+    }
+
+    private static String[] with(String[] words, String... more) {
+        return Stream.concat(Stream.of(words), Stream.of(more)).toArray(String[]::new);
     }
 
     /** A topic passes along three nodes, and the middle one dies. The first repair of a node would else wait while its classes are made. */
@@ -132,7 +173,7 @@ final class ClassArchiveWarmup {
     }
 
     private static void get(Path config, Path output) throws IOException {
-        HttpServer origin = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName("127.0.0.1")[0], 0), 0);
+        HttpServer origin = HttpServer.create(new InetSocketAddress(InetAddress.getAllByName(LOOPBACK)[0], 0), 0);
         origin.createContext("/", ClassArchiveWarmup::serve);
         origin.start();
         try {
@@ -158,10 +199,7 @@ final class ClassArchiveWarmup {
 
     /** Its result does not matter: where it fails, fewer classes are in the archive. */
     private static void command(Path config, String... words) {
-        Main.run(
-                Console.silent(),
-                Stream.concat(Stream.of(words), Stream.of("--node", config.toString()))
-                        .toArray(String[]::new));
+        Main.run(Console.silent(), with(words, "--node", config.toString()));
     }
 
     private static <T> T await(CompletionStage<T> stage) {

@@ -51,7 +51,7 @@ final class TestClassArchive {
     private static void create() throws IOException, InterruptedException {
         Path partial = Path.of(ARCHIVE + ".new");
         Files.deleteIfExists(ARCHIVE);
-        // The launcher explains -Xbatch.
+        // Without -Xbatch, Java 17 never compiles a method that was queued at the dump (JDK-8306460).
         ProcessBuilder dump = new ProcessBuilder(
                 CommandProcess.JAVA,
                 "-XX:ArchiveClassesAtExit=" + partial,

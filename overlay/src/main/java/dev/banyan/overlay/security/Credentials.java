@@ -6,7 +6,6 @@ import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
-import io.netty.handler.ssl.SupportedCipherSuiteFilter;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,15 +18,13 @@ import java.security.interfaces.EdECPublicKey;
 import java.util.List;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
+import org.jspecify.annotations.Nullable;
 
 /** By what a node proves who it is, as read from its files. */
 final class Credentials {
-    private static final List<String> PROTOCOLS = List.of("TLSv1.3");
-    /** What processors have instructions for. Only the JDK has to be told. */
-    private static final List<String> CIPHERS = List.of("TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384");
 
     /**
-     * Netty passes the key through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
+     * The key passes through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
      * iterations of PBKDF2 on it at each start and reload. A JVM with another default, such as one in FIPS mode, keeps that.
      */
     static final String KEY_STORE_TYPE = KeyStore.getDefaultType().equalsIgnoreCase("pkcs12")
@@ -40,6 +37,7 @@ final class Credentials {
     private final PrivateKey key;
     private final X509Certificate[] chain;
     private final X509Certificate[] trusted;
+    private @Nullable TlsContexts jdkContexts;
 
     private Credentials(
             Section security,
@@ -120,7 +118,24 @@ final class Credentials {
         return Expiry.ends(List.of(chain), List.of(trusted));
     }
 
+    /** The caller releases them. */
     TlsContexts contexts(SslProvider provider) {
+        return provider == SslProvider.JDK ? jdkContexts() : nativeContexts(provider);
+    }
+
+    /** Created on first use, because an edge node with the native library never needs them. They hold nothing to release. */
+    synchronized TlsContexts jdkContexts() {
+        if (jdkContexts == null) {
+            try {
+                jdkContexts = JdkTls.mutual(signer(), trusted());
+            } catch (SSLException e) {
+                throw unusable(e);
+            }
+        }
+        return jdkContexts;
+    }
+
+    private TlsContexts nativeContexts(SslProvider provider) {
         SslContext accepting = null;
         try {
             accepting = common(SslContextBuilder.forServer(key, chain), provider)
@@ -132,19 +147,22 @@ final class Credentials {
             return new TlsContexts(accepting, dialling);
         } catch (SSLException | IllegalArgumentException e) {
             ReferenceCountUtil.release(accepting);
-            throw security.bad(
-                    "key",
-                    "cannot be used for TLS with the certificate '" + files.certificate() + "', was '" + files.key()
-                            + "': " + NodeTls.reason(e));
+            throw unusable(e);
         }
     }
 
+    private ConfigException unusable(Exception cause) {
+        return security.bad(
+                "key",
+                "cannot be used for TLS with the certificate '" + files.certificate() + "', was '" + files.key() + "': "
+                        + NodeTls.reason(cause));
+    }
+
     private SslContextBuilder common(SslContextBuilder builder, SslProvider provider) {
-        builder.sslProvider(provider)
+        return builder.sslProvider(provider)
                 .keyStoreType(KEY_STORE_TYPE)
                 .trustManager(trusted)
-                .protocols(PROTOCOLS);
-        return provider == SslProvider.JDK ? builder.ciphers(CIPHERS, SupportedCipherSuiteFilter.INSTANCE) : builder;
+                .protocols(JdkTls.PROTOCOL);
     }
 
     Path trustedFile() {

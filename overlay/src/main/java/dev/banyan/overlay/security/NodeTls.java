@@ -6,7 +6,6 @@ import io.netty.buffer.ByteBufAllocator;
 import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.OpenSsl;
 import io.netty.handler.ssl.SslContext;
-import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.net.Socket;
@@ -41,6 +40,7 @@ public final class NodeTls implements AutoCloseable {
     // meanwhile.
     private VerifiedTls present;
     private boolean closed;
+    private volatile boolean hasControl;
 
     private NodeTls(VerifiedTls first) {
         this.present = first;
@@ -49,11 +49,7 @@ public final class NodeTls implements AutoCloseable {
 
     /** Returns a context in which only the server authenticates, for clients that have no certificate yet. */
     public static SslContext serverOnly(Signer server) throws SSLException {
-        return SslContextBuilder.forServer(server.key(), server.chain())
-                .sslProvider(SslProvider.JDK)
-                .keyStoreType(Credentials.KEY_STORE_TYPE)
-                .protocols("TLSv1.3")
-                .build();
+        return JdkTls.serverOnly(server);
     }
 
     /**
@@ -69,8 +65,15 @@ public final class NodeTls implements AutoCloseable {
         return settings.credentials().map(files -> new NodeTls(VerifiedTls.of(security, settings, files, node)));
     }
 
-    /** From now on connections begin with these credentials. */
+    /**
+     * From now on connections begin with these credentials.
+     *
+     * @throws com.typesafe.config.ConfigException if the control channel cannot use them
+     */
     void replace(VerifiedTls next) {
+        if (hasControl) {
+            requireControl(next);
+        }
         VerifiedTls former;
         synchronized (this) {
             former = closed ? next : present;
@@ -79,6 +82,15 @@ public final class NodeTls implements AutoCloseable {
         former.links().release();
         trust.trust(present().credentials().trusted());
         watchers.forEach(Runnable::run);
+    }
+
+    private static void requireControl(VerifiedTls next) {
+        try {
+            next.credentials().jdkContexts();
+        } catch (RuntimeException e) {
+            next.links().release();
+            throw e;
+        }
     }
 
     /** Calls a watcher after each replacement of the credentials, on a thread that may block, until a stage completes. */
@@ -115,7 +127,9 @@ public final class NodeTls implements AutoCloseable {
 
     /** For the control channel: by the same credentials, and by the JDK. */
     public SSLEngineProvider control() {
-        return ControlTls.of(() -> present().control(), trust);
+        hasControl = true;
+        present().credentials().jdkContexts(); // Reports unusable credentials before the first connection.
+        return ControlTls.of(() -> present().credentials().jdkContexts(), trust);
     }
 
     /**
@@ -126,7 +140,9 @@ public final class NodeTls implements AutoCloseable {
      */
     public Optional<String> distrust(Socket socket) {
         return TrustProbe.distrust(
-                ((JdkSslContext) present().control().dialling()).context(), socket, this::foreignAuthority);
+                ((JdkSslContext) present().credentials().jdkContexts().dialling()).context(),
+                socket,
+                this::foreignAuthority);
     }
 
     /** Returns the explanation and the remedy if a handshake has failed because this node does not trust the CA of the node that it dialled. */

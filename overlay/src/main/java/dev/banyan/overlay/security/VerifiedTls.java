@@ -9,18 +9,13 @@ import io.netty.handler.ssl.SslProvider;
  *
  * @param provider whose implementation links use
  * @param links what links are made of
- * @param control what connections of the control channel are made of: by the same credentials, and by the JDK
  * @param credentials the contents of the files
  * @param ends when the node's certificate and its authority end
  * @param marks of their files before they were read
  */
 record VerifiedTls(
-        SslProvider provider,
-        TlsContexts links,
-        TlsContexts control,
-        Credentials credentials,
-        NodeTls.Ends ends,
-        FileStamps marks) {
+        SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Ends ends, FileStamps marks) {
+
     /**
      * Reads the credentials and tries them out with themselves: those that others would refuse are refused here. That also saves the first
      * handshake the second that a fresh JVM takes for one.
@@ -35,14 +30,9 @@ record VerifiedTls(
         TlsContexts links = credentials.contexts(provider);
         try {
             TlsSelfTest.of(security, files, links, node);
-            // The JDK's contexts hold nothing that would have to be given back.
-            return new VerifiedTls(
-                    provider,
-                    links,
-                    provider == SslProvider.JDK ? links : credentials.contexts(SslProvider.JDK),
-                    credentials,
-                    credentials.ends(),
-                    marks);
+
+            return new VerifiedTls(provider, links, credentials, credentials.ends(), marks);
+
         } catch (RuntimeException e) {
             links.release();
             throw e;

@@ -49,7 +49,7 @@ final class Checkout implements AutoCloseable {
             #!/bin/sh
             echo "LC_ALL=${LC_ALL:-}"
             for argument; do
-                case $argument in -XX:ArchiveClassesAtExit=*) [ -e "$CHECKOUT/java-archives" ] && echo classes >"${argument#*=}" ;; esac
+                case $argument in -Xshare:dump) dumps=yes ;; -XX:SharedArchiveFile=*) [ -n "$dumps" ] && [ -e "$CHECKOUT/java-archives" ] && echo classes >"${argument#*=}" ;; esac
                 printf '%s\\n' "$argument"
                 last=$argument
             done

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a shell script")
 class PackageLauncherTest {
     private static final String PREPARING =
-            "preparing Banyan for Java 21.0.1 (first use), which takes a few seconds ...\n";
+            "preparing Banyan for Java 21.0.1 (first use), which takes up to a minute ...\n";
 
     @TempDir
     Path directory;

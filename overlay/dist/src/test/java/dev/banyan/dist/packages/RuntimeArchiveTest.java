@@ -79,6 +79,34 @@ class RuntimeArchiveTest {
         assertThat(directory.resolve("received-node-2/file")).hasContent("content");
     }
 
+    @Test
+    void anEdgeNodeWithTlsTakesAlmostAllClassesFromTheArchiveUpToItsFirstTransfer() throws Exception {
+        run(launcher, "init", "--directory", "core", "--name", "core", "--address", "127.0.80.1");
+        nodes.add(process("core.log", launcher, "node", "--config", "core/node.conf"));
+        await().until(() -> Files.exists(directory.resolve("core/state/admin.address")));
+        String token = run(launcher, "token", "create", "--node", "core/node.conf")
+                .replaceFirst("(?s).*banyan join (\\S+).*", "$1");
+        run(launcher, "join", token, "--directory", "edge", "--name", "edge", "--address", "127.0.80.2");
+        nodes.add(process(
+                "edge.log",
+                "env",
+                "BANYAN_JAVA_OPTS=-Xlog:class+load:file=classes.log",
+                launcher,
+                "node",
+                "--config",
+                "edge/node.conf"));
+        await().until(() -> Files.readString(directory.resolve("core.log")).contains("child edge attached"));
+        Path file = Files.write(directory.resolve("large"), new byte[4 << 20]);
+
+        run(launcher, "send", file.toString(), "--wait", "1", "--node", "core/node.conf");
+
+        assertThat(directory.resolve("edge/received/large")).hasSameBinaryContentAs(file);
+        assertThat(Files.readAllLines(directory.resolve("classes.log")))
+                .noneMatch(line -> line.contains(" org.bouncycastle.") || line.contains(".HttpExt "))
+                .filteredOn(line -> !line.contains("shared objects file"))
+                .hasSizeBetween(1, 400);
+    }
+
     /** The demo exits with 0 only if every surviving node has verified the file. */
     @Test
     void runsTheDemo() throws Exception {

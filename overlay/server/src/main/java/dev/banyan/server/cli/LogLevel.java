@@ -22,7 +22,7 @@ public enum LogLevel {
     /** Everything. */
     trace(Level.TRACE);
 
-    /** Whether a level has been set in this process. Until then, logback.xml sets warn. */
+    /** Whether a level has been set in this process. Until then, {@link LogSetup} sets warn. */
     private static volatile boolean set;
 
     @SuppressWarnings("ImmutableEnumChecker") // Level is immutable, but not annotated

@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.overlay.Group;
 import dev.banyan.overlay.OpenTelemetryTracer;
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
@@ -265,6 +266,11 @@ public final class StandaloneNode implements AutoCloseable {
         } catch (CompletionException | OverlayException e) {
             return Optional.of("it does not respond: " + e.getMessage());
         }
+    }
+
+    /** Returns the group that the settings name. */
+    public Group group() {
+        return group;
     }
 
     /** Returns one line with the node's name, group and addresses. */

@@ -54,11 +54,15 @@ public record IssuerDirectory(Path path) {
     private static final Duration EXPIRED_KEEP = Duration.ofDays(7);
 
     private static final Pattern TOKEN_ID = Pattern.compile("[0-9a-f]{12}");
-    private static final ObjectMapper JSON = JsonMapper.builder()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
-            .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
-            .build();
+
+    /** Not loaded by nodes that only check whether they are the issuer. */
+    private static final class Mapper {
+        private static final ObjectMapper JSON = JsonMapper.builder()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .disable(MapperFeature.AUTO_DETECT_IS_GETTERS)
+                .enable(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES)
+                .build();
+    }
 
     record Uses(int count) {}
 
@@ -226,7 +230,8 @@ public record IssuerDirectory(Path path) {
     }
 
     private void write(String kind, String name, Object value) throws IOException {
-        ObjectNode fields = JSON.createObjectNode().put("format", FORMAT).setAll(JSON.<ObjectNode>valueToTree(value));
+        ObjectNode fields =
+                Mapper.JSON.createObjectNode().put("format", FORMAT).setAll(Mapper.JSON.<ObjectNode>valueToTree(value));
         SecretFiles.write(Content.secret(file(kind, name), fields + "\n"));
     }
 
@@ -244,7 +249,7 @@ public record IssuerDirectory(Path path) {
 
     private static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
         try {
-            JsonNode fields = JSON.readTree(Files.readAllBytes(file));
+            JsonNode fields = Mapper.JSON.readTree(Files.readAllBytes(file));
             if (fields.path("format").asInt() != FORMAT) {
                 throw new IOException("it does not have format " + FORMAT);
             }
@@ -252,7 +257,7 @@ public record IssuerDirectory(Path path) {
                 // Earlier releases never replace a key. They ignore this field, so the format is the same.
                 node.putIfAbsent("first", node.deepCopy().retain("keyId", "validFromMillis"));
             }
-            return Optional.of(JSON.treeToValue(fields, type));
+            return Optional.of(Mapper.JSON.treeToValue(fields, type));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -73,13 +73,14 @@ final class AdminRoutes extends AllDirectives {
             ConsoleSessions sessions,
             TopicGateway topics,
             AdminBackend backend,
-            HostRule hosts) {
+            HostRule hosts,
+            PortGate gate) {
         this.system = system;
         this.settings = settings;
         this.token = token;
         this.backend = backend;
         this.hosts = hosts;
-        this.gate = PortGate.forHttp("admin port", HttpSettings.idleTimeout(settings));
+        this.gate = gate;
         this.streams = new OpenStreams(system, settings);
         this.topicTokens = topics.tokens;
         this.publishing = new PublishRoutes(system, settings, backend, streams, topics);
@@ -115,11 +116,6 @@ final class AdminRoutes extends AllDirectives {
         return withRequestTimeoutResponse(
                 request -> ErrorResponses.timeout(request, settings),
                 () -> guarded.seal(errors.ofRejections(), errors.ofExceptions()));
-    }
-
-    /** The gate to which the routes report requests; a socket option for their server. */
-    PortGate gate() {
-        return gate;
     }
 
     /** As {@link OpenStreams#webSocketsClosed}. */

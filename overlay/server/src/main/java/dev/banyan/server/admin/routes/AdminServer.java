@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
@@ -13,38 +14,78 @@ import java.net.ServerSocket;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
 import org.apache.pekko.actor.typed.ActorSystem;
-import org.apache.pekko.http.javadsl.Http;
-import org.apache.pekko.http.javadsl.ServerBinding;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+import org.apache.pekko.stream.javadsl.Tcp;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** The HTTP server of the admin API. Runs on the threads of its ActorSystem. */
+/**
+ * The server of the admin API. It listens from the start, but loads Pekko HTTP and the routes only for its first connection, because most nodes of a
+ * fleet are rarely asked. Runs on the threads of its ActorSystem.
+ */
 public final class AdminServer {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
 
-    private final ServerBinding binding;
-    private final AdminRoutes routes;
+    private final Supplier<AdminHttp> factory;
+    private final CompletableFuture<Tcp.ServerBinding> binding = new CompletableFuture<>();
 
-    private AdminServer(ServerBinding binding, AdminRoutes routes) {
-        this.binding = binding;
-        this.routes = routes;
+    // Guarded by this object.
+    private @Nullable AdminHttp http;
+    private @Nullable CompletionStage<Done> stopped;
+
+    private AdminServer(Supplier<AdminHttp> factory) {
+        this.factory = factory;
+    }
+
+    /** Empty if the server was stopped before its first connection. */
+    private synchronized Optional<AdminHttp> http() {
+        if (http == null && stopped == null) {
+            http = factory.get();
+        }
+        return Optional.ofNullable(http);
+    }
+
+    /** Completes when the connection has ended. It never fails, because that would close the port. */
+    private CompletionStage<Done> serve(Tcp.IncomingConnection connection, ActorSystem<?> system) {
+        try {
+            Optional<AdminHttp> started = http();
+            if (started.isPresent()) {
+                return started.get().serve(connection);
+            }
+        } catch (RuntimeException e) {
+            LOG.error("the admin API cannot serve {}", connection.remoteAddress(), e);
+        }
+        connection.handleWith(Flow.fromSinkAndSource(Sink.cancelled(), Source.empty()), system);
+        return CompletableFuture.completedStage(Done.getInstance());
     }
 
     /** On a graceful shutdown, gives clients time to read the last messages. */
-    private AdminServer stoppedWith(ActorSystem<?> system) {
+    private AdminServer bound(Tcp.ServerBinding port, ActorSystem<?> system) {
+        binding.complete(port);
         CoordinatedShutdown.get(system)
                 .addTask(
                         CoordinatedShutdown.PhaseBeforeActorSystemTerminate(),
                         "banyan-admin-" + address().getPort(),
-                        // Terminating closes a connection whose response has begun, and would cut off the end of a
-                        // stream.
-                        () -> routes.streamsDrained(SHUTDOWN_GRACE).thenCompose(drained -> stop(SHUTDOWN_GRACE)));
+                        this::drainAndStop);
         return this;
+    }
+
+    /** Terminating closes a connection whose response has begun, and would cut off the end of a stream. */
+    private synchronized CompletionStage<Done> drainAndStop() {
+        return http == null
+                ? stop(SHUTDOWN_GRACE)
+                : http.streamsDrained(SHUTDOWN_GRACE).thenCompose(drained -> stop(SHUTDOWN_GRACE));
     }
 
     /**
@@ -78,14 +119,18 @@ public final class AdminServer {
         } catch (UnknownHostException e) {
             return CompletableFuture.failedFuture(cannotListen(settings, "the host is unknown", e));
         }
-        AdminRoutes routes = new AdminRoutes(
-                system, settings, token, sessions, topics, backend, new HostRule(settings.host(), address));
-        return Http.get(system)
-                .newServerAt(address.getHostAddress(), settings.port())
-                .withSettings(
-                        HttpSettings.of(settings, system.settings().config()).withSocketOptions(List.of(routes.gate())))
-                .bind(routes.sealed())
-                .thenApply(binding -> new AdminServer(binding, routes).stoppedWith(system))
+        PortGate gate = PortGate.forHttp("admin port", HttpSettings.idleTimeout(settings));
+        HostRule hosts = new HostRule(settings.host(), address);
+        AdminServer server = new AdminServer(() -> new AdminHttp(
+                system, settings, new AdminRoutes(system, settings, token, sessions, topics, backend, hosts, gate)));
+        int backlog = system.settings().config().getInt("pekko.http.server.backlog");
+        return Tcp.get(system)
+                .bind(address.getHostAddress(), settings.port(), backlog, List.of(gate), false, Optional.empty())
+                .mapAsyncUnordered(
+                        HttpSettings.connectionsMax(settings), connection -> server.serve(connection, system))
+                .to(Sink.ignore())
+                .run(system)
+                .thenApply(port -> server.bound(port, system))
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(
                         cannotListen(settings, ClassUtil.getRootCause(failure).getMessage(), failure)));
     }
@@ -114,7 +159,7 @@ public final class AdminServer {
 
     /** Returns the bound address. */
     public InetSocketAddress address() {
-        return binding.localAddress();
+        return binding.join().localAddress();
     }
 
     /**
@@ -123,10 +168,15 @@ public final class AdminServer {
      *
      * @param timeout after this time requests are aborted; their connections close with the ActorSystem
      */
-    public CompletionStage<Done> stop(Duration timeout) {
-        // Pekko HTTP does not wait for connections that have become WebSockets.
-        CompletableFuture<Void> webSocketsClosed =
-                routes.webSocketsClosed().completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
-        return binding.terminate(timeout).thenCombine(webSocketsClosed, (terminated, gone) -> Done.getInstance());
+    public synchronized CompletionStage<Done> stop(Duration timeout) {
+        if (stopped == null) {
+            AdminHttp started = http;
+            stopped = binding.join()
+                    .unbind()
+                    .thenCompose(unbound -> started == null
+                            ? CompletableFuture.completedStage(Done.getInstance())
+                            : started.terminate(timeout));
+        }
+        return stopped;
     }
 }

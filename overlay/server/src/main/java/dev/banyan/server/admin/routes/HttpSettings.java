@@ -15,7 +15,6 @@ final class HttpSettings {
     /** Authenticated connections that fit beside a flood of unauthenticated ones: all streams, and ordinary requests. */
     private static final int CONNECTIONS_MAX = AdminSettings.STREAM_LIMIT_MAX + 16;
 
-    private static final Duration BIND_TIMEOUT = Duration.ofSeconds(10);
     /** Added to the request timeout to give the idle timeout. Short, because idle connections occupy slots. */
     private static final Duration IDLE_TIME = Duration.ofSeconds(2);
 
@@ -28,14 +27,6 @@ final class HttpSettings {
                         "",
                         "enable-http2",
                         "off",
-                        "max-connections",
-                        // A subscriber may have a second connection for its acknowledgements.
-                        CONNECTIONS_MAX
-                                + PendingConnections.LIMIT
-                                + 2 * settings.subscriberLimit()
-                                + PublishRoutes.REQUESTS_MAX,
-                        "bind-timeout",
-                        millis(BIND_TIMEOUT),
                         "request-timeout",
                         millis(settings.requestTimeout()),
                         "idle-timeout",
@@ -59,6 +50,11 @@ final class HttpSettings {
                 .withRemoteAddressAttribute(true)
                 .withTerminationDeadlineExceededResponse(Responses.error(
                         StatusCodes.SERVICE_UNAVAILABLE, "the node is stopping; retry after it has restarted"));
+    }
+
+    /** A subscriber may have a second connection for its acknowledgements. */
+    static int connectionsMax(AdminSettings settings) {
+        return CONNECTIONS_MAX + PendingConnections.LIMIT + 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX;
     }
 
     /** Longest time for which a connection may be silent, or an unauthenticated one go without a complete request. */

@@ -20,7 +20,7 @@ class HttpSettingsTest {
                                   server.parsing.max-content-length = infinite
                                 }
                                 """).withFallback(ConfigFactory.load()));
-        assertThat(settings.getMaxConnections()).isEqualTo(2448);
+        assertThat(HttpSettings.connectionsMax(admin)).isEqualTo(2448);
         assertThat(settings.getTimeouts().requestTimeout().toSeconds()).isEqualTo(300);
         assertThat(settings.getTimeouts().idleTimeout().isFinite())
                 .as("left to the gate")

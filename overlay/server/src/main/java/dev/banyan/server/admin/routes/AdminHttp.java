@@ -1,0 +1,111 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.server.admin.AdminSettings;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.impl.engine.server.GracefulTerminatorStage;
+import org.apache.pekko.http.impl.engine.server.MasterServerTerminator;
+import org.apache.pekko.http.impl.engine.server.ServerTerminator;
+import org.apache.pekko.http.scaladsl.Http;
+import org.apache.pekko.http.scaladsl.HttpExt;
+import org.apache.pekko.http.scaladsl.model.HttpRequest;
+import org.apache.pekko.http.scaladsl.model.HttpResponse;
+import org.apache.pekko.http.scaladsl.settings.ServerSettings;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.TLSProtocol.SessionBytes;
+import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
+import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
+import org.apache.pekko.stream.javadsl.BidiFlow;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.stream.scaladsl.TLSPlacebo;
+import org.apache.pekko.util.ByteString;
+import scala.Option;
+import scala.jdk.javaapi.DurationConverters;
+import scala.jdk.javaapi.FutureConverters;
+
+/**
+ * Speaks HTTP on the connections of an {@link AdminServer}. Thread-safe.
+ *
+ * <p>Pekko HTTP has a public API for graceful termination only on ports that it has bound itself, so this class uses its terminators directly.
+ */
+final class AdminHttp {
+    /** The first stage only widens a type, which is implicit in Scala. */
+    private static final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> PLAIN_TEXT =
+            BidiFlow.<SslTlsOutbound, SslTlsOutbound, SessionBytes, SslTlsInbound>fromFunctions(out -> out, in -> in)
+                    .atop(TLSPlacebo.apply().asJava());
+
+    private final ActorSystem<?> system;
+    private final ServerSettings settings;
+    private final AdminRoutes routes;
+    private final MasterServerTerminator terminators;
+    private final Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler;
+
+    /** Lets a failure reach the handler before the cancellation that it causes. */
+    private final Attributes delayedCancellation;
+
+    AdminHttp(ActorSystem<?> system, AdminSettings admin, AdminRoutes routes) {
+        this.system = system;
+        this.settings =
+                (ServerSettings) HttpSettings.of(admin, system.settings().config());
+        this.routes = routes;
+        this.terminators = new MasterServerTerminator(system.classicSystem().log());
+        this.delayedCancellation =
+                Attributes.apply(new Attributes.CancellationStrategy(Attributes.cancellationStrategyAfterDelay(
+                        settings.streamCancellationDelay(), Attributes.cancellationStrategyFailStage())));
+        var respond = routes.sealed().handler(system);
+        this.handler = Flow.<HttpRequest>create()
+                .watchTermination(Keep.right())
+                .mapAsync(
+                        settings.pipeliningLimit(),
+                        request -> respond.apply(request).thenApply(HttpResponse.class::cast))
+                .watchTermination((requests, responses) -> requests.thenCompose(done -> responses))
+                .joinMat(
+                        GracefulTerminatorStage.apply(system.classicSystem(), settings)
+                                .asJava(),
+                        Keep.both());
+    }
+
+    /** Completes normally when the connection has ended, for whatever reason. */
+    CompletionStage<Done> serve(Tcp.IncomingConnection connection) {
+        BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> protocol = ((HttpExt)
+                        Http.get(system))
+                .serverLayer(
+                        settings,
+                        Option.apply(connection.remoteAddress()),
+                        system.classicSystem().log(),
+                        false)
+                .asJava();
+        return handler.join(protocol.atop(PLAIN_TEXT))
+                .watchTermination((running, closed) -> {
+                    terminators.registerConnection(running.second(), system.executionContext());
+                    closed.whenComplete((done, failure) -> terminators.removeConnection(running.second()));
+                    return running.first();
+                })
+                .join(connection.flow())
+                .addAttributes(delayedCancellation)
+                .run(system)
+                .exceptionally(failure -> Done.getInstance());
+    }
+
+    CompletionStage<Done> streamsDrained(Duration timeout) {
+        return routes.streamsDrained(timeout);
+    }
+
+    /** Lets running requests finish, and aborts them after the timeout. */
+    CompletionStage<Done> terminate(Duration timeout) {
+        // Pekko HTTP does not wait for connections that have become WebSockets.
+        CompletableFuture<Void> webSocketsClosed =
+                routes.webSocketsClosed().completeOnTimeout(null, timeout.toMillis(), TimeUnit.MILLISECONDS);
+        return FutureConverters.asJava(
+                        terminators.terminate(DurationConverters.toScala(timeout), system.executionContext()))
+                .thenCombine(webSocketsClosed, (terminated, gone) -> Done.getInstance());
+    }
+}

@@ -1,0 +1,69 @@
+package dev.banyan.server.cli;
+
+import ch.qos.logback.classic.ClassicConstants;
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.spi.Configurator;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import ch.qos.logback.core.ConsoleAppender;
+import ch.qos.logback.core.LayoutBase;
+import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
+import ch.qos.logback.core.spi.ContextAwareBase;
+import java.time.ZoneId;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+
+/**
+ * Sends logs to stderr, because results go to stdout. An XML file with a pattern would load 500 more classes at every start. The system property
+ * {@code logback.configurationFile} replaces this configuration.
+ */
+public final class LogSetup extends ContextAwareBase implements Configurator {
+    /** Called by Logback. */
+    public LogSetup() {}
+
+    @Override
+    public ExecutionStatus configure(LoggerContext loggers) {
+        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
+            return ExecutionStatus.INVOKE_NEXT_IF_ANY;
+        }
+        LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
+        encoder.setContext(loggers);
+        encoder.setLayout(new Line());
+        encoder.start();
+        ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
+        stderr.setContext(loggers);
+        stderr.setName("stderr");
+        stderr.setTarget("System.err");
+        stderr.setEncoder(encoder);
+        stderr.start();
+
+        Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
+        root.setLevel(Level.WARN);
+        root.addAppender(stderr);
+        // Its debug output has URLs and headers, with their credentials.
+        for (String prefix : List.of("", "banyan.shaded.")) {
+            // The build would relocate the name if it were one literal.
+            loggers.getLogger(prefix + String.join(".", "org", "apache", "hc")).setLevel(Level.OFF);
+        }
+        return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** The time, the level, the logger without its package, the message, and any stack trace. */
+    static final class Line extends LayoutBase<ILoggingEvent> {
+        private static final DateTimeFormatter TIME =
+                DateTimeFormatter.ofPattern("HH:mm:ss.SSS", Locale.ROOT).withZone(ZoneId.systemDefault());
+        private static final int LEVEL_COLUMNS = 6;
+
+        @Override
+        public String doLayout(ILoggingEvent event) {
+            String level = event.getLevel().toString();
+            String logger = event.getLoggerName();
+            return TIME.format(event.getInstant()) + " " + level + " ".repeat(LEVEL_COLUMNS - level.length())
+                    + logger.substring(logger.lastIndexOf('.') + 1) + " - " + event.getFormattedMessage()
+                    + System.lineSeparator() + ThrowableProxyUtil.asString(event.getThrowableProxy());
+        }
+    }
+}
