@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
             "Sends a file from one host to many and compares the time with the theoretical lower bound. The"
                     + " other systems are a chain of pipes (chain), one copy per recipient (star), BitTorrent if aria2"
                     + " is installed (aria2) and, on request, a chain that also hashes the data (hashing-chain)"
-                    + " and Banyan with edge nodes as recipients (edge).",
+                    + " and Banyan with edge nodes as recipients, without TLS (edge) or with it (edge-tls).",
+            "Banyan is measured first with new nodes for each run (fresh), and then after warm-up transfers (warm).",
             "The hosts are network namespaces that the command creates and removes. It requires root, ip and tc."
         },
         footer = {
@@ -115,7 +116,7 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             paramLabel = "N",
             defaultValue = "16",
             description = "Maximum number of warm-up transfers, 0 to 100; warm-up ends when JIT compilation has"
-                    + " settled (default: ${DEFAULT-VALUE}).")
+                    + " settled. With 0, only fresh nodes are measured (default: ${DEFAULT-VALUE}).")
     private int warmUpsMax;
 
     @Option(
@@ -155,7 +156,10 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
             int warmUps =
                     Math.min(contestant.isBanyan() ? USUAL_WARM_UPS : USUAL_WARM_UPS_OF_OTHERS, options.warmUpsMax());
             all += START_SECONDS + turn * (warmUps + options.runs());
-            if (contestant.isBanyan() && options.killed() > 0) {
+            if (contestant.isBanyan()) {
+                all += START_SECONDS * (options.runs() - 1) + (warmUps == 0 ? 0 : turn * options.runs());
+            }
+            if (contestant.runsWithKills() && options.killed() > 0) {
                 all += options.runs() * KILL_RUN_SECONDS;
             }
         }
@@ -171,9 +175,9 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
     List<String> table(DistributeReport report) {
         Map<String, DistributeReport.Figures> all = new LinkedHashMap<>();
         if (report.own() != null) {
-            all.put("banyan", report.own());
+            all.putAll(byRow("banyan", report.own(), report));
         }
-        all.putAll(report.peers());
+        report.peers().forEach((name, figures) -> all.putAll(byRow(name, figures, report)));
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("", "last s", "min..max", "half s", "to bound", "source copies", "CPU s/GB"));
         all.forEach((name, figures) -> rows.add(row(name, figures)));
@@ -191,6 +195,20 @@ final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, D
                 + Format.bytes(report.fileBytes()) + " to " + report.members() + " recipients at "
                 + new BitRate(report.rateBitsPerSecond()) + " per second");
         return lines;
+    }
+
+    private static Map<String, DistributeReport.Figures> byRow(
+            String name, DistributeReport.Figures figures, DistributeReport report) {
+        DistributeReport.Figures fresh = figures.fresh();
+        if (fresh == null) {
+            return Map.of(name, figures);
+        }
+        Map<String, DistributeReport.Figures> rows = new LinkedHashMap<>();
+        rows.put(name + ", fresh", fresh);
+        if (report.warmUpsMax() > 0) {
+            rows.put(name + ", warm", figures);
+        }
+        return rows;
     }
 
     private static String crossingsLine(String name, DistributeReport.Crossings crossings) {

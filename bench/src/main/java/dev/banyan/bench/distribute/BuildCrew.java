@@ -28,14 +28,10 @@ final class BuildCrew extends GroupCrew {
     @Override
     Map<String, Object> settings(int host) {
         Map<String, Object> settings = super.settings(host);
-        settings.put("banyan.state-directory", state(host).toString());
+
         settings.put("banyan.origin.proxy", "none");
         settings.put("banyan.bulk.patch", method.patches() ? "auto" : "never");
         return settings;
-    }
-
-    private Path state(int host) {
-        return directory(host).resolveSibling("state-" + host);
     }
 
     /** Returns when the source knows that all members have the build. */

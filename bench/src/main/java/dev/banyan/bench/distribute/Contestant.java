@@ -11,6 +11,8 @@ public enum Contestant {
     BANYAN("banyan"),
     /** Edge nodes as recipients; the source is the core node that they join through. */
     EDGE("edge"),
+    /** The same with TLS and signed transfers, which is the recommended set-up. */
+    EDGE_TLS("edge-tls"),
     /** Each receives from the one before and writes to its disk and to the next: pipes. */
     CHAIN("chain"),
     /** The same, but each also digests what it receives, as whoever checks a copy must. */
@@ -37,6 +39,11 @@ public enum Contestant {
 
     /** Whether its processes are Banyan nodes. */
     public boolean isBanyan() {
+        return this == BANYAN || this == EDGE || this == EDGE_TLS;
+    }
+
+    /** Whether {@code --kill} applies to it. */
+    public boolean runsWithKills() {
         return this == BANYAN || this == EDGE;
     }
 

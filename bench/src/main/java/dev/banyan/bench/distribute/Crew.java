@@ -20,14 +20,8 @@ import java.util.stream.IntStream;
 abstract class Crew {
     static final Duration PATIENCE = Duration.ofMinutes(2);
     static final Duration TRANSFER_TIME = Duration.ofHours(1);
-    /**
-     * Threads of compilers are all there from the beginning, for {@link PartProcess#compileLast}. New objects have room for many transfers:
-     * a collection of 10 ms stands still for 60 to 200 where 17 processes share two processors, and with 17 MB each had one in every transfer.
-     */
-    private static final List<String> JVM_OPTIONS =
-            List.of("-XX:-UseDynamicNumberOfCompilerThreads", "-Xms224m", "-Xmn160m", "-Xmx256m");
 
-    private final PartFleet fleet;
+    final PartFleet fleet;
     private final Path copies;
     private int sent;
     final Contestant contestant;
@@ -44,7 +38,7 @@ abstract class Crew {
     /** Starts so many receivers and a source, ready to send. */
     static Crew of(Contestant contestant, int members, BenchHosts network, PartFleet fleet) {
         Crew crew = switch (contestant) {
-            case BANYAN, EDGE -> new GroupCrew(contestant, GroupCrew.Shape.BEST, network, fleet);
+            case BANYAN, EDGE, EDGE_TLS -> new GroupCrew(contestant, GroupCrew.Shape.BEST, network, fleet);
             case ARIA2 -> new SwarmCrew(network, fleet);
             case CHAIN, HASHING_CHAIN, STAR -> new PipeCrew(contestant, network, fleet);
         };
@@ -78,7 +72,7 @@ abstract class Crew {
     void ended() {}
 
     final PartProcess process(int host, String name) {
-        return fleet.start(name, part(), JVM_OPTIONS, network.on(host));
+        return fleet.startAsNode(name, part(), network.on(host));
     }
 
     private static void create(Path directory) {
@@ -91,6 +85,10 @@ abstract class Crew {
 
     final Path directory(int host) {
         return copies.resolve(Integer.toString(host));
+    }
+
+    final Path state(int host) {
+        return copies.resolve("state-" + host);
     }
 
     final PartProcess source() {
@@ -113,7 +111,6 @@ abstract class Crew {
             begins.accept(run);
             rested = turn(file, bytes).rested() ? rested + 1 : 0;
         }
-        hosts.forEach(PartProcess::compileLast);
     }
 
     /** Sends a file to all, waits until all have it, checks the copies and removes them. */
@@ -194,8 +191,8 @@ abstract class Crew {
         }
     }
 
-    /** Ends the processes. */
+    /** Ends the processes and deletes their files, so that the next crew starts afresh. */
     void end() {
-        hosts.forEach(PartProcess::kill);
+        fleet.end(hosts, copies);
     }
 }

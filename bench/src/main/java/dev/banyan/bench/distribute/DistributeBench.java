@@ -32,6 +32,7 @@ public final class DistributeBench {
      */
     public DistributeReport run() {
         Map<Contestant, List<DistributeTurn>> turns = new LinkedHashMap<>();
+        Map<Contestant, List<DistributeTurn>> freshTurns = new LinkedHashMap<>();
         Map<Contestant, List<KillTurn>> killTurns = new LinkedHashMap<>();
         try (HostNetwork network = new HostNetwork(
                         options.sites() > 1 ? options.sites() : options.members() + 1,
@@ -40,17 +41,29 @@ public final class DistributeBench {
                 PartFleet fleet = new PartFleet()) {
             Path file = fleet.scratch().resolve("file");
             RandomFile.write(file, options.sizeBytes());
+            BenchHosts hosts = options.sites() > 1 ? new SiteHosts(network, options.sites()) : network;
             for (Contestant contestant : options.contestants()) {
-                Crew crew = crew(
-                        contestant, options.sites() > 1 ? new SiteHosts(network, options.sites()) : network, fleet);
-                turns.put(contestant, turns(contestant, crew, file));
-                if (crew instanceof GroupCrew group && options.killed() > 0) {
+                Crew crew = crew(contestant, hosts, fleet);
+                List<DistributeTurn> fresh = new ArrayList<>();
+                for (int run = 0; contestant.isBanyan() && run < options.runs(); run++) {
+                    if (run > 0) {
+                        crew.end();
+                        crew = crew(contestant, hosts, fleet);
+                    }
+                    watcher.doing(done(contestant), total(), contestant.label() + ", fresh nodes " + (run + 1));
+                    fresh.add(crew.turn(file, options.sizeBytes()));
+                }
+                freshTurns.put(contestant, fresh);
+                turns.put(
+                        contestant,
+                        contestant.isBanyan() && options.warmUpsMax() == 0 ? fresh : turns(contestant, crew, file));
+                if (crew instanceof GroupCrew group && contestant.runsWithKills() && options.killed() > 0) {
                     killTurns.put(contestant, killTurns(group, turns.get(contestant), file));
                 }
                 crew.end();
             }
         }
-        return DistributeReport.of(options, turns, killTurns);
+        return DistributeReport.of(options, freshTurns, turns, killTurns);
     }
 
     private Crew crew(Contestant contestant, BenchHosts network, PartFleet fleet) {

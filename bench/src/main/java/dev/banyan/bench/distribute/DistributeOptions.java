@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * @param delay of one way between any two hosts; 0 to 1 s
  * @param sizeBytes of the file, 1 to 2^40
  * @param runs measured of each contestant; 1 to 100
- * @param warmUpsMax most runs before them that do not count, until the compilers of all processes rest; 0 to 100
+ * @param warmUpsMax most unmeasured transfers before the warm runs; 0 to 100. With 0, Banyan is measured only with fresh nodes
  * @param sites 1 for none; otherwise the hosts are spread over so many sites, and the rate and the delay apply to the link of each site
  */
 public record DistributeOptions(
@@ -55,7 +55,7 @@ public record DistributeOptions(
                     "--contestants includes aria2, but aria2c is not on the PATH; install it (Debian,"
                             + " Ubuntu: apt-get install aria2) or omit it");
         }
-        if (killed > 0 && contestants.stream().noneMatch(Contestant::isBanyan)) {
+        if (killed > 0 && contestants.stream().noneMatch(Contestant::runsWithKills)) {
             throw new IllegalArgumentException("--kill requires banyan or edge in --contestants");
         }
         if (slowQuarter && members < QUARTER) {

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param rateBitsPerSecond of each host, up and down
  * @param delayMillis of one way
  * @param boundSeconds see {@link DistributeOptions#boundSeconds}
+ * @param warmUpsMax the most warm-up transfers; with 0, all of Banyan's figures are those of fresh nodes
  * @param killed how Banyan gets over deaths; null unless that was asked for
  * @param edgeKilled the same with edge nodes
  * @param edgeToCore the seconds of {@code edge} over those of {@code banyan}; null unless both took part
@@ -31,6 +32,7 @@ public record DistributeReport(
         double delayMillis,
         long fileBytes,
         double boundSeconds,
+        int warmUpsMax,
         @Nullable Killed killed,
         @Nullable Killed edgeKilled,
         @Nullable Double edgeToCore,
@@ -56,6 +58,7 @@ public record DistributeReport(
      * @param fast of the receivers of full rate; null unless there are slow ones
      * @param slow of the others
      * @param crossings null without sites
+     * @param fresh the same figures for the first transfer, with new nodes for each run; null for other systems
      */
     @JsonInclude(JsonInclude.Include.NON_NULL)
     public record Figures(
@@ -69,8 +72,9 @@ public record DistributeReport(
             int runs,
             @Nullable Part fast,
             @Nullable Part slow,
-            @Nullable Crossings crossings) {
-        static Figures of(List<DistributeTurn> turns, DistributeOptions options) {
+            @Nullable Crossings crossings,
+            @Nullable Figures fresh) {
+        static Figures of(List<DistributeTurn> turns, List<DistributeTurn> fresh, DistributeOptions options) {
             Summary last =
                     Summary.of(turns.stream().map(DistributeTurn::secondsOfLast).toList());
             DistributeTurn middle = middle(turns, DistributeTurn::secondsOfLast);
@@ -87,7 +91,8 @@ public record DistributeReport(
                     turns.size(),
                     slow == 0 ? null : Part.of(middle.secondsOfLast(0, fast), options.fastBoundSeconds()),
                     slow == 0 ? null : Part.of(middle.secondsOfLast(fast, fast + slow), options.slowBoundSeconds()),
-                    options.sites() > 1 ? Crossings.of(middle.siteCopies(), options) : null);
+                    options.sites() > 1 ? Crossings.of(middle.siteCopies(), options) : null,
+                    fresh.isEmpty() ? null : of(fresh, List.of(), options));
         }
 
         private static double round(double figure) {
@@ -181,10 +186,12 @@ public record DistributeReport(
 
     static DistributeReport of(
             DistributeOptions options,
+            Map<Contestant, List<DistributeTurn>> freshTurns,
             Map<Contestant, List<DistributeTurn>> turns,
             Map<Contestant, List<KillTurn>> killTurns) {
         Map<String, Figures> peers = new LinkedHashMap<>();
-        turns.forEach((contestant, itsTurns) -> peers.put(contestant.label(), Figures.of(itsTurns, options)));
+        turns.forEach((contestant, itsTurns) -> peers.put(
+                contestant.label(), Figures.of(itsTurns, freshTurns.getOrDefault(contestant, List.of()), options)));
         Figures own = peers.remove(Contestant.BANYAN.label());
         Figures edge = peers.get(Contestant.EDGE.label());
         return new DistributeReport(
@@ -193,6 +200,7 @@ public record DistributeReport(
                 options.delay().toNanos() / 1e6,
                 options.sizeBytes(),
                 Summary.round(options.boundSeconds(), DIGITS),
+                options.warmUpsMax(),
                 killed(options, killTurns.get(Contestant.BANYAN), own),
                 killed(options, killTurns.get(Contestant.EDGE), edge),
                 own == null || edge == null ? null : Summary.round(edge.seconds() / own.seconds(), DIGITS),

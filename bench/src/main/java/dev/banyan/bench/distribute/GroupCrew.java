@@ -8,6 +8,7 @@ import dev.banyan.bench.live.PartProcess;
 import dev.banyan.bench.live.Pause;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.member.MemberPart;
+import dev.banyan.bench.live.relay.SharedCertificate;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ class GroupCrew extends Crew {
     private final Shape shape;
     private List<String> seeds = List.of();
     private int restarts;
+    private Map<String, Object> security = Map.of("banyan.security.insecure", "on");
 
     GroupCrew(Contestant contestant, Shape shape, BenchHosts network, PartFleet fleet) {
         super(contestant, network, fleet);
@@ -48,6 +50,13 @@ class GroupCrew extends Crew {
 
     @Override
     void form() {
+        if (contestant == Contestant.EDGE_TLS) {
+            security = new LinkedHashMap<>(SharedCertificate.make(
+                    directory(0),
+                    IntStream.range(0, hosts.size()).mapToObj(GroupCrew::name).toList()));
+            // As 'banyan init' and 'banyan join' set it.
+            security.put("banyan.receive.require-signature", "on");
+        }
         seeds = List.of(start(0));
         source().await("join", Wire.object(), PATIENCE);
         // In a chain one by one, so that none takes the place of one before it.
@@ -98,8 +107,8 @@ class GroupCrew extends Crew {
 
     Map<String, Object> settings(int host) {
         String address = network.address(host);
-        Map<String, Object> settings = new LinkedHashMap<>();
-        settings.put("banyan.security.insecure", "on");
+        Map<String, Object> settings = new LinkedHashMap<>(security);
+        settings.put("banyan.state-directory", state(host).toString());
         settings.put("banyan.control.host", address);
         settings.put("banyan.link.host", address);
         settings.put("banyan.tree.root-preference", host == 0 ? 1 : 0);
@@ -107,7 +116,7 @@ class GroupCrew extends Crew {
                 "banyan.bulk.receive-directory",
                 host == 0 ? "" : directory(host).toString());
         network.site(host).ifPresent(site -> settings.put("banyan.labels.site", site));
-        if (contestant == Contestant.EDGE && host > 0) {
+        if (contestant != Contestant.BANYAN && host > 0) {
             settings.putAll(MemberPart.edgeSettings(source(), PATIENCE));
         }
         if (shape == Shape.CHAIN) {
@@ -133,7 +142,7 @@ class GroupCrew extends Crew {
 
     /** As {@link #turn}, but so long after the order some are killed, and started again when all others have the file. */
     KillTurn killTurn(Path file, List<Integer> killed, Duration after) {
-        killed.forEach(host -> hosts.get(host).compileAsUsual());
+
         Path named = nextName(file);
         String name = String.valueOf(named.getFileName());
         long begin = send(named);

@@ -43,6 +43,9 @@ public final class PartFleet implements AutoCloseable {
 
     private static final String CLASSES = "banyan.classes";
 
+    /** System property with the heap options of a node, separated by semicolons. */
+    private static final String NODE_HEAP = "banyan.bench.heap";
+
     /** System property: whether logs of the processes stay, for those who look for a fault. */
     private static final String KEEP = "banyan.bench.keep-logs";
 
@@ -109,6 +112,11 @@ public final class PartFleet implements AutoCloseable {
         return startUntuned(name, part, options, runner);
     }
 
+    /** Like {@link #start(String, Class, List, List)}, with the heap of {@code banyan node} and no further options. */
+    public PartProcess startAsNode(String name, Class<? extends Part> part, List<String> runner) {
+        return start(name, part, optionsIn(NODE_HEAP), runner);
+    }
+
     /** Like {@link #start(String, Class, List, List)}, but without the JVM options and the class archive of {@code banyan node}. */
     public PartProcess startUntuned(
             String name, Class<? extends Part> part, List<String> jvmOptions, List<String> runner) {
@@ -134,12 +142,28 @@ public final class PartFleet implements AutoCloseable {
         }
     }
 
+    private static List<String> optionsIn(String property) {
+        return Optional.ofNullable(System.getProperty(property))
+                .map(text -> List.of(text.split(";")))
+                .orElse(List.of());
+    }
+
     private static List<String> asNodesRun() {
-        List<String> options = new ArrayList<>();
-        Optional.ofNullable(System.getProperty(NODE_JVM)).ifPresent(jvm -> options.addAll(List.of(jvm.split(";"))));
+        List<String> options = new ArrayList<>(optionsIn(NODE_JVM));
         Optional.ofNullable(System.getProperty(CLASSES))
-                .ifPresent(classes -> options.add("-XX:SharedArchiveFile=" + classes));
+                .ifPresent(classes -> options.addAll(List.of(
+                        "-XX:SharedArchiveFile=" + classes,
+                        "-XX:+UnlockDiagnosticVMOptions",
+                        "-XX:ArchiveRelocationMode=0")));
         return options;
+    }
+
+    /** Kills some processes, waits for their exit, and deletes their directory. */
+    public void end(List<PartProcess> some, Path directory) {
+        some.forEach(PartProcess::kill);
+        some.forEach(part -> part.awaitEnd(END_TIME));
+        parts.removeAll(some);
+        remove(directory);
     }
 
     /** Gives several parts the same order at the same time; the answers in the order of the parts. */

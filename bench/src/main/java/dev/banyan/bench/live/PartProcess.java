@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -20,19 +19,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** A part in its process, as the benchmark sees it. Any thread. */
 public final class PartProcess {
     private static final int LOG_LINES_SHOWN = 3;
-    /** As logback.xml writes it. */
+    /** As it appears in a log line. */
     private static final String ERROR = " ERROR ";
-
-    private static final int USUAL_NICENESS = 0;
-    private static final int LAST_NICENESS = 19;
-    /** As the JVM names the threads of its compilers. */
-    private static final Pattern COMPILER = Pattern.compile("C[12] Compiler");
 
     private final String name;
     private final Process process;
@@ -197,50 +190,6 @@ public final class PartProcess {
     /** Lets it run again. */
     public void thaw() {
         signal("CONT");
-    }
-
-    /**
-     * From now on its compilers wait for everybody else: real hosts do not share their processors with those of others. Does nothing where
-     * the system does not show the threads of a process as Linux does.
-     *
-     * @throws BenchException if the system refuses
-     */
-    public void compileLast() {
-        giveCompilers(LAST_NICENESS);
-    }
-
-    /**
-     * Its compilers get their share again: to be called before {@link #kill}. Its links close when its last thread has ended, and on busy
-     * processors threads that come last need a second or two even for that.
-     *
-     * @throws BenchException if the system refuses
-     */
-    public void compileAsUsual() {
-        giveCompilers(USUAL_NICENESS);
-    }
-
-    private void giveCompilers(int niceness) {
-        Path threads = Path.of("/proc", Long.toString(pid()), "task");
-        if (!Files.isDirectory(threads)) {
-            return;
-        }
-        List<String> command = new ArrayList<>(List.of("renice", "-n", Integer.toString(niceness), "-p"));
-        try (Stream<Path> all = Files.list(threads)) {
-            all.filter(PartProcess::compiles)
-                    .map(thread -> String.valueOf(thread.getFileName()))
-                    .forEach(command::add);
-        } catch (IOException | UncheckedIOException e) {
-            throw new BenchException("cannot list the threads of " + name + ": " + e, e);
-        }
-        Shell.run(command.toArray(String[]::new));
-    }
-
-    private static boolean compiles(Path thread) {
-        try {
-            return COMPILER.matcher(Files.readString(thread.resolve("comm"))).lookingAt();
-        } catch (IOException e) {
-            return false; // it has ended
-        }
     }
 
     private void signal(String signal) {

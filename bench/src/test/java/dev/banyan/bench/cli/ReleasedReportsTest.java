@@ -16,6 +16,7 @@ import dev.banyan.bench.plan.ForestMetrics;
 import dev.banyan.bench.simulate.SimulationMetrics;
 import dev.banyan.overlay.Recording;
 import java.io.IOException;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -38,6 +39,9 @@ class ReleasedReportsTest {
 
     private final Set<String> fields = new TreeSet<>();
 
+    /** A record may contain its own type. */
+    private final Set<JavaType> enclosing = new HashSet<>();
+
     @Test
     void everyReleasedFieldRemains() throws IOException {
         REPORTS.forEach((command, report) -> describe(command + " ", JSON.constructType(report)));
@@ -51,11 +55,12 @@ class ReleasedReportsTest {
         fields.add(path.strip());
         if (type.isContainerType()) {
             describe(path + "[]", type.getContentType());
-        } else if (type.isRecordType()) {
+        } else if (type.isRecordType() && enclosing.add(type)) {
             JSON.getSerializationConfig()
                     .introspect(type)
                     .findProperties()
                     .forEach(field -> describe(path + "." + field.getName(), field.getPrimaryType()));
+            enclosing.remove(type);
         }
     }
 }

@@ -58,6 +58,7 @@ class DistributeCommandTest {
             assertThat(report.path("sourceCopies").asDouble()).isBetween(1.0, 3.5);
             assertThat(report.path("cpuSecondsPerGB").asDouble()).isPositive();
 
+            assertThat(report.at("/fresh/seconds")).isEqualTo(report.path("seconds"));
             JsonNode killed = report.path("killed");
             assertThat(killed.path("members").asInt()).isEqualTo(1);
             assertThat(killed.path("runs").asInt()).isEqualTo(1);

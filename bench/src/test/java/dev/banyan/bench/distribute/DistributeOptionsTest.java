@@ -61,7 +61,7 @@ class DistributeOptionsTest {
                 "--kill requires banyan or edge in --contestants");
         refuses(
                 () -> Contestant.of("ftp"),
-                "--contestants must be chosen from banyan, edge, chain, hashing-chain, star, aria2, was ftp");
+                "--contestants must be chosen from banyan, edge, edge-tls, chain, hashing-chain, star, aria2, was ftp");
     }
 
     private static void refuses(ThrowingCallable made, String why) {

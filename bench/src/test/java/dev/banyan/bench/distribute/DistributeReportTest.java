@@ -13,7 +13,7 @@ class DistributeReportTest {
             Map<Contestant, List<DistributeTurn>> turns, Map<Contestant, List<KillTurn>> killTurns) {
         DistributeOptions options = new DistributeOptions(
                 List.copyOf(turns.keySet()), 2, new BitRate(8_000_000), 1, false, Duration.ZERO, 1_000_000, 1, 0, 1);
-        return DistributeReport.of(options, turns, killTurns);
+        return DistributeReport.of(options, Map.of(Contestant.BANYAN, taking(7)), turns, killTurns);
     }
 
     private static List<DistributeTurn> taking(double seconds) {
@@ -43,5 +43,14 @@ class DistributeReportTest {
 
         assertThat(report.own()).isNull();
         assertThat(report.edgeToCore()).isNull();
+    }
+
+    @Test
+    void reportsFreshNodesBesideWarmOnes() {
+        DistributeReport report = report(Map.of(Contestant.BANYAN, taking(2), Contestant.CHAIN, taking(3)), Map.of());
+
+        assertThat(report.own().seconds()).isEqualTo(2);
+        assertThat(report.own().fresh().seconds()).isEqualTo(7);
+        assertThat(report.peers().get("chain").fresh()).isNull();
     }
 }
