@@ -7,6 +7,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -209,7 +210,19 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aRelayThatPausesForTwoSecondsCostsTheSourceNoExtraStripe(long seed) {
-        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 5, UPLINK);
+        pauseARelay(SimGroups.withNice(seed, 4), seed);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void anEdgeNodeThatPausesForTwoSecondsCostsTheSourceNoExtraStripe(long seed) {
+        SimGroup group = SimGroups.withNice(seed, 4);
+        group.useEdgeNodes(List.of(0));
+        pauseARelay(group, seed);
+    }
+
+    private static void pauseARelay(SimGroup empty, long seed) {
+        SimGroup group = SimGroups.grownOnUplinks(empty, 5, UPLINK);
         TransferId id = group.send(0, FILE, CHUNK, STRIPES);
         group.simulation().runFor(Duration.ofSeconds(1));
 

@@ -21,6 +21,9 @@ public interface DeployHost {
     /** Monotonic time, without pauses of the process. */
     long nowNanos();
 
+    /** When this node last became the root of the tree or, if it never has, when it joined the group. */
+    long rootSinceNanos();
+
     /** This member's labels. */
     Map<String, String> labels();
 

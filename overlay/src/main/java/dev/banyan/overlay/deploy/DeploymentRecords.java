@@ -52,14 +52,13 @@ public final class DeploymentRecords {
     private final ForeignLedgers foreign = new ForeignLedgers();
     private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
 
-    /** @param stored the records with which the service has started */
-    public DeploymentRecords(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
+    /** @param stored the service's current records */
+    DeploymentRecords(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
         this.self = CertificateNames.normalized(self);
         this.settings = settings;
         this.service = service;
         this.images = new ImageRecords(settings);
         stored.forEach(record -> changed(record.id(), Optional.of(record)));
-        service.watch(this::changed);
     }
 
     ImageRecords images() {
@@ -70,7 +69,7 @@ public final class DeploymentRecords {
         return settings;
     }
 
-    private synchronized void changed(RecordId id, Optional<DurableRecord> record) {
+    synchronized void changed(RecordId id, Optional<DurableRecord> record) {
         record.flatMap(RecordSignatures::revocationIn)
                 .ifPresent(revocation -> revocations.merge(
                         revocation.name(), revocation, (one, other) -> one.at().isAfter(other.at()) ? one : other));

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 /** The deployments of one group on this node, which outlive its sessions. Thread-safe. */
 public final class DeploymentService {
     private final DeployContext context;
-    private final RootRequests root;
+
     private final Followers followers;
     private final Rollouts rollouts;
     private final StatusQueries queries;
@@ -52,7 +52,7 @@ public final class DeploymentService {
                 new DeployThread(host.self().name()));
         ContentSupply supply = new ContentSupply(context, wiring.queries(), this::demand);
         this.savings = new SavingsSurvey(host, wiring.queries());
-        this.root = new RootRequests(host, wiring.queries(), supply::wanted);
+        RootRequests root = new RootRequests(host, wiring.queries(), supply::wanted);
         this.followers = new Followers(context, root);
         MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::report);
         this.rollouts = new Rollouts(context, surveys);
@@ -87,11 +87,6 @@ public final class DeploymentService {
     public void memberChanged() {
         followers.updateAll();
         images.changed();
-    }
-
-    /** This node has become the root of the tree. */
-    public void becameRoot() {
-        root.becameRoot();
     }
 
     /** Stops following and driving, without blocking. An activation in progress continues at the next start. */

@@ -35,6 +35,7 @@ final class RootRequests {
                 queries.reserved(StateMessage.Asked.TO_ROOT + "deploy-content", DeployMessages.WANT, TopicCodec.text());
         permitQuery.answerLater(request -> {
             synchronized (permits) {
+                permits.becameRoot(host.rootSinceNanos());
                 return CompletableFuture.completedStage(permits.handle(host.nowNanos(), request));
             }
         });
@@ -42,12 +43,6 @@ final class RootRequests {
             wanted.accept(want);
             return CompletableFuture.completedStage("");
         });
-    }
-
-    void becameRoot() {
-        synchronized (permits) {
-            permits.becameRoot(host.nowNanos());
-        }
     }
 
     void permit(Permits.Request request, Consumer<Permits.Reply> reply) {

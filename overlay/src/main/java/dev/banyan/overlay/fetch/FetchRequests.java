@@ -16,6 +16,7 @@ import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.group.GroupContext;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.List;
@@ -59,6 +60,11 @@ public final class FetchRequests {
         this.fetches = fetches;
         this.group = group;
         this.resources = resources;
+    }
+
+    /** Returns the jobs that fetch small blobs together. */
+    public Bundles bundles() {
+        return fetches.bundles();
     }
 
     /** See {@link dev.banyan.overlay.Group#fetch}. */
@@ -298,11 +304,16 @@ public final class FetchRequests {
     }
 
     private SharedCopy cachedOr(String key, Miss miss) throws SharedCopy.Failure {
+        try {
+            bundles().await(key);
+        } catch (InterruptedIOException e) {
+            throw new SharedCopy.Failure(GroupContext.STOPPED, Fallback.NONE, e);
+        }
         for (int attempt = 0; attempt < LOOKUPS_MAX; attempt++) {
             try (CacheLookups.Lookup lookup = lookups.begin(key)) {
                 Optional<CachedCopy> cached = CachedCopy.find(store(), key, () -> fetches.evicted(key));
                 if (cached.isPresent()) {
-                    return cached.get();
+                    return new AttributedCopy(cached.get(), () -> bundles().takeSource(key));
                 }
                 if (attempt > 0) {
                     // It should have been in the cache, so the file has been removed.

@@ -11,6 +11,7 @@ import dev.banyan.overlay.fetch.origin.Retries;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.io.IOException;
+import java.io.InputStream;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -116,6 +117,12 @@ public final class FetchResources implements AutoCloseable {
     /** The content of a key, without contacting its origin. Blocking. */
     public FetchResult contentOfGroup(String key, FetchResult.Sharing sharing) throws IOException {
         return FetchResult.ofGroup(wiring, key, sharing);
+    }
+
+    /** Reads a copy for the node itself, so that its bytes do not count as served. */
+    InputStream uncounted(String key, SharedCopy copy) throws IOException {
+        FetchWiring own = new FetchWiring(this::origin, blocking, new ServedBytes(), System::nanoTime, Retries::pause);
+        return FetchResult.ofGroup(own, key, () -> copy).stream(0);
     }
 
     /** A download of content that a digest or validator identifies. Does not block. */

@@ -3,8 +3,10 @@ package dev.banyan.overlay.fetch;
 import dev.banyan.overlay.FetchedContent.From;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.TransferRunner;
+import dev.banyan.overlay.bulk.coordinator.Bundle;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.MemberState;
@@ -13,6 +15,7 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.fetch.cache.BundleContent;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.DownloadHistory;
@@ -53,6 +56,9 @@ import org.slf4j.LoggerFactory;
 public final class Fetches implements FetchHandler {
     private static final Logger LOG = LoggerFactory.getLogger(Fetches.class);
 
+    /** Gives a bundle about one chunk per part. Smaller chunks cost more CPU time than they save in latency within a site. */
+    private static final int BUNDLE_CHUNK_FACTOR = 64;
+
     private final TransferWiring wiring;
     private final GroupContext group;
     private final FetchResources resources;
@@ -61,12 +67,13 @@ public final class Fetches implements FetchHandler {
     private final CacheLookups lookups = new CacheLookups();
     private final FetchRequests requests;
     private final Preloads preloads;
+    private final Bundles bundles;
     private final PatchHandler.Offers patches;
     private final OutputFiles outputs = new OutputFiles(this::leftOutput);
     /** By the name of the cache entry; any thread may read it. */
     private final Map<String, PendingFetch> pendingByName = new ConcurrentHashMap<>();
     /** Cached content that is announced and whose transfer has not started. */
-    private final Map<TransferId, CachedFile> serving = new HashMap<>();
+    private final Map<TransferId, SourceContent> serving = new HashMap<>();
 
     public Fetches(TransferWiring wiring, Announcer announcer, FetchResources resources, PatchHandler.Offers patches) {
         this.patches = patches;
@@ -75,6 +82,7 @@ public final class Fetches implements FetchHandler {
         this.resources = resources;
         this.core = new FetchCore(wiring.self());
         this.queries = new CacheQueries(wiring);
+        this.bundles = new Bundles(this, wiring, resources);
         this.requests = new FetchRequests(this, group, resources, lookups, outputs);
         this.preloads = new Preloads(this, wiring, announcer, resources);
     }
@@ -87,6 +95,21 @@ public final class Fetches implements FetchHandler {
     /** Where clients preload content. Any thread. */
     public Preloads preloads() {
         return preloads;
+    }
+
+    /** Any thread. */
+    Bundles bundles() {
+        return bundles;
+    }
+
+    /** Announces cached content under a lease, or returns the lease if the content is missing. */
+    void offerCached(String key, long grant) {
+        apply(List.of(new FetchEffect.ServeCached(key, grant)));
+    }
+
+    /** Leaves the transfer of the content, complete or not. */
+    void withdraw(String key) {
+        apply(core.damaged(key));
     }
 
     // ---- clients
@@ -197,6 +220,7 @@ public final class Fetches implements FetchHandler {
     public void close(String reason) {
         apply(core.close(reason));
         queries.close(reason);
+        bundles.close();
         outputs.close();
     }
 
@@ -204,6 +228,11 @@ public final class Fetches implements FetchHandler {
 
     @Override
     public void lookUp(String key) {
+        Optional<Bundle> bundle = Bundle.parse(key);
+        if (bundle.isPresent()) {
+            bundles.lookUp(key, bundle.get());
+            return;
+        }
         if (resources.store().isEmpty()) {
             later(() -> core.lookedUp(key, false));
             return;
@@ -230,8 +259,12 @@ public final class Fetches implements FetchHandler {
     }
 
     @Override
-    public void granted(String key, long grant) {
-        apply(core.granted(key, grant));
+    public void granted(CoordinatorEffect.FetchOrigin grant) {
+        if (Bundle.isKey(grant.key())) {
+            bundles.granted(grant);
+        } else {
+            apply(core.granted(grant.key(), grant.grant()));
+        }
     }
 
     @Override
@@ -252,7 +285,7 @@ public final class Fetches implements FetchHandler {
     @Override
     public TransferRunner run(TransferRunner.Wiring runner, TransferCore transfer) {
         TransferHeader header = transfer.header();
-        CachedFile cached = serving.remove(header.id());
+        SourceContent cached = serving.remove(header.id());
         if (cached != null) {
             return TransferRunner.send(runner, transfer, cached);
         }
@@ -289,7 +322,7 @@ public final class Fetches implements FetchHandler {
 
     @Override
     public void refused(TransferId id, String reason) {
-        CachedFile cached = serving.remove(id);
+        SourceContent cached = serving.remove(id);
         if (cached != null) {
             wiring.factory().abandon(cached);
         }
@@ -314,8 +347,9 @@ public final class Fetches implements FetchHandler {
     /** The header of a new transfer of this node. Any thread. */
     TransferHeader header(String name, long bytes, RecipientSet recipients, OriginFetch fetch) {
         // Segments overlap in time, so they keep the links busy with larger chunks.
+        int overlap = CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1;
         return wiring.downloadHeader(
-                name, bytes, CacheKeys.isSegment(fetch.key()) ? Segments.WINDOW : 1, recipients, fetch);
+                name, bytes, Bundle.isKey(fetch.key()) ? BUNDLE_CHUNK_FACTOR : overlap, recipients, fetch);
     }
 
     /** See {@link FetchRequests#basesOf}. */
@@ -336,7 +370,7 @@ public final class Fetches implements FetchHandler {
 
     /** Offers patches on a download thread, and then runs {@code announce} on any thread. Does not block. */
     void afterOffer(TransferHeader header, long limitBitsPerSecond, Runnable announce) {
-        if (!header.isWorthReusing()) {
+        if (!header.isWorthReusing() || Bundle.isKey(FetchCore.keyOf(header))) {
             announce.run();
             return;
         }
@@ -375,6 +409,7 @@ public final class Fetches implements FetchHandler {
         listener.pending = pending;
         pendingByName.put(StoredName.of(key), pending);
         queries.found(key, pending.copy);
+        bundles.arriving(key, pending.copy);
         return pending;
     }
 
@@ -549,28 +584,39 @@ public final class Fetches implements FetchHandler {
     /** Blocks. */
     private void serve(ContentCache store, FetchEffect.ServeCached effect) {
         String key = effect.key();
-        CachedFile file;
+        SourceContent file;
         try {
-            Optional<CachedFile> output = store.has(key) ? Optional.empty() : outputs.find(key);
-            file = output.isPresent() ? output.get() : store.open(key, () -> evicted(key));
+            file = open(store, key);
         } catch (StoreException e) {
             LOG.debug("{} is no longer cached", key, e);
             group.later(() -> wiring.tell((coordinator, now) -> coordinator.declined(now, key, effect.grant())));
             return;
         }
-        TransferHeader header =
-                header("cached content", file.sizeBytes(), RecipientSet.ALL, new OriginFetch(key, effect.grant()));
+        TransferHeader header = header(
+                Bundle.isKey(key) ? "image layers" : "cached content",
+                file.sizeBytes(),
+                RecipientSet.ALL,
+                new OriginFetch(key, effect.grant()));
         afterOffer(header, 0, () -> announce(key, header, file));
     }
 
-    private void announce(String key, TransferHeader header, CachedFile file) {
+    private SourceContent open(ContentCache store, String key) throws StoreException {
+        Optional<Bundle> bundle = Bundle.parse(key).filter(found -> BundleContent.isCached(store, found));
+        if (bundle.isPresent()) {
+            return new BundleContent(store, bundle.get(), () -> evicted(key));
+        }
+        Optional<CachedFile> output = store.has(key) ? Optional.empty() : outputs.find(key);
+        return output.isPresent() ? output.get() : store.open(key, () -> evicted(key));
+    }
+
+    private void announce(String key, TransferHeader header, SourceContent file) {
         boolean accepted = group.later(() -> {
             serving.put(header.id(), file);
             wiring.tell((coordinator, now) -> coordinator.send(now, header, 0, Optional.empty()));
             wiring.tell((coordinator, now) -> coordinator.fetched(now, key));
         });
         if (!accepted) {
-            file.close();
+            wiring.factory().abandon(file);
         }
     }
 }

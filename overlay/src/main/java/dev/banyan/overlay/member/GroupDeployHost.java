@@ -30,6 +30,11 @@ record GroupDeployHost(GroupMember member, MemberLabels memberLabels) implements
     }
 
     @Override
+    public long rootSinceNanos() {
+        return member.rootSinceNanos();
+    }
+
+    @Override
     public Map<String, String> labels() {
         return memberLabels.own();
     }

@@ -40,6 +40,7 @@ import dev.banyan.overlay.group.GroupSettings;
 import dev.banyan.overlay.group.SessionSource;
 import dev.banyan.overlay.group.core.MemberEntry;
 import dev.banyan.overlay.group.events.GroupEvents;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.live.core.TopicUse;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
@@ -47,13 +48,15 @@ import dev.banyan.overlay.patch.Patches;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.release.Releases;
 import dev.banyan.overlay.release.receive.ReceiveStorage;
+import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topic.RecipientResolver;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topicstore.DurableTopics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
-import dev.banyan.overlay.transfers.TransferWiring;
 import dev.banyan.tree.config.NonBlockingThread;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.InputStream;
@@ -82,10 +85,10 @@ public final class GroupMember implements Group {
     private final String name;
     private final NodeServices services;
     private final GroupEvents events;
-    private final TransferHistory history;
-    private final ReceiveStorage storage;
+    private final Lazy<TransferHistory> history;
+    private final Lazy<ReceiveStorage> storage;
     private final StateBinding state;
-    private final Releases releases;
+    private final Lazy<Releases> releases;
     private final GroupLifecycle<SessionFeatures> lifecycle;
     private final MemberList members;
     private final MemberLabels labels;
@@ -93,13 +96,15 @@ public final class GroupMember implements Group {
     private final RoundTrips roundTrips;
     private final Surveys surveys;
     private final MemberSites sites;
-    private final TrafficSurvey traffic;
+    private final Lazy<TrafficSurvey> traffic;
     private final Topics topics;
     private final InterruptionWatch interruptions;
     private final DurableTopics durableTopics;
-    private final DeploymentService deployments;
+    private final Lazy<DeploymentService> deployments;
     private final CompletionStage<Group> joined;
 
+    private volatile Optional<Path> receiveDirectory;
+    private volatile long rootSinceNanos;
     private volatile long upLimitBitsPerSecond;
     private volatile boolean awaitsContact;
 
@@ -121,13 +126,10 @@ public final class GroupMember implements Group {
         this.name = name;
         this.services = services;
         this.events = new GroupEvents(self, settings.eventBuffer(), settings.journalSize(), settings.slowNames());
-        this.history = new TransferHistory(self, name, settings, host.nanoClock());
-        this.storage = new ReceiveStorage(
-                services.directories(),
-                services.files(),
-                services.hooks(),
-                services.disk(),
-                settings.receiveDirectory());
+        this.receiveDirectory = settings.receiveDirectory();
+        this.rootSinceNanos = host.nanoClock().getAsLong();
+        this.history = new Lazy<>(() -> new TransferHistory(self, name, settings, host.nanoClock()));
+        this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
         this.state = new StateBinding(this, name, valueBytesMax);
         CurrentStreams streams = new CurrentStreams(() -> session().streams());
         // Before the lifecycle, which would have to be stopped if the store cannot be opened.
@@ -142,7 +144,8 @@ public final class GroupMember implements Group {
                 settings.state().messageBytesMax() / 2,
                 host.nanoClock(),
                 () -> awaitsContact));
-        this.releases = new Releases(self, state.questions(), valueBytesMax, storage, this::sender, this::resolve);
+        this.releases = new Lazy<>(
+                () -> new Releases(self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolve));
         this.lifecycle = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(
                         name, control, sessions, events, this::createFeatures, new LifecycleListener()),
@@ -156,24 +159,18 @@ public final class GroupMember implements Group {
         this.roundTrips = new RoundTrips(state.questions(), this::context);
         this.surveys = new Surveys(state.questions(), members, this::session);
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
-        this.traffic = new TrafficSurvey(
-                state.questions(), history, () -> members.all().size());
+        this.traffic = new Lazy<>(() -> new TrafficSurvey(
+                state.questions(), history.get(), () -> members.all().size()));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
-        this.deployments = new DeploymentService(new DeploymentService.Wiring(
-                new GroupDeployHost(this, labels),
-                services.deployments(),
-                state.questions(),
-                storage,
-                releases.supply(),
-                services.stateDirectory()));
+        this.deployments = new Lazy<>(this::startDeployments);
         events.onEvent(event -> {
             if (event instanceof OverlayEvent.ParentChanged moved) {
                 moved.to().ifPresent(parent -> storesDiscovered = durableTopics.discover(parent));
             }
             if (event instanceof OverlayEvent.ParentChanged changed
                     && changed.to().isEmpty()) {
-                deployments.becameRoot();
+                rootSinceNanos = host.nanoClock().getAsLong();
             } else if (event instanceof OverlayEvent.ParentChanged || event instanceof OverlayEvent.ChildAttached) {
                 awaitsContact = false;
             }
@@ -196,20 +193,36 @@ public final class GroupMember implements Group {
             ControlChannel control,
             ControlSystem system) {
         GroupMember member = new GroupMember(name, host, services, sessions, control, system);
-        member.respondToPatchQueries();
-        member.deployments.start(member.lifecycle.placed());
+        member.startFeaturesOnDemand();
         member.lifecycle.start(system);
         member.durableTopics.start();
         return member;
     }
 
-    private void respondToPatchQueries() {
-        state.questions()
-                .respondTo(
-                        Patches.OFFER, query -> session().features().patches().offered(query));
-        state.questions()
-                .respondTo(
-                        Patches.REPEAT, query -> session().features().patches().repeat(query));
+    private DeploymentService startDeployments() {
+        DeploymentService service = new DeploymentService(new DeploymentService.Wiring(
+                new GroupDeployHost(this, labels),
+                services.deployments().records(),
+                state.questions(),
+                storage.get(),
+                releases.get().supply(),
+                services.stateDirectory()));
+        service.start(lifecycle.placed());
+        return service;
+    }
+
+    /** Lets the records and queries of other members start the features that they concern. */
+    private void startFeaturesOnDemand() {
+        services.deployments().startOnRecord(deployments);
+        QueryService queries = state.questions();
+        queries.startOnQuery(QueryService.RESERVED + "deploy-", deployments);
+        queries.startOnQuery(StateMessage.Asked.TO_ROOT + "deploy-", deployments);
+        queries.startOnQuery(QueryService.RESERVED + "image-", deployments);
+        queries.startOnQuery(QueryService.RESERVED + "release", releases);
+        queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
+        queries.respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
+        queries.respondTo(
+                Patches.REPEAT, query -> session().features().patches().repeat(query));
     }
 
     private RecipientResolver.Contact contact() {
@@ -225,52 +238,11 @@ public final class GroupMember implements Group {
     }
 
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
-        TransferWiring wiring = new TransferWiring(
-                group,
-                services.transfers(),
-                services.sendSettings(),
-                services.transferNumbers(),
-                history,
-                services.sources());
-        SessionFeatures features = new SessionFeatures(
-                wiring,
-                storage,
-                releases,
-                services.fetch(),
-                new KnownMembers(),
-                announcer -> new Patches(
-                        new Patches.Wiring(
-                                wiring,
-                                announcer,
-                                services.patches(),
-                                state.questions(),
-                                () -> sites.live(),
-                                () -> fetches().requests()),
-                        storage::directory,
-                        services.fetch().store()),
-                state.actions(links));
+        Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
+                group, services, new SessionTransfers.Wiring(this, labels, storage.get(), releases.get())));
+        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(links));
         features.applyUpLimit(() -> upLimitBitsPerSecond);
         return features;
-    }
-
-    private final class KnownMembers implements FileSender.Members {
-        @Override
-        public int count() {
-            return members.all().size();
-        }
-
-        @Override
-        public List<String> resolve(List<String> recipients) {
-            return labels.named(recipients);
-        }
-
-        @Override
-        public List<String> older() {
-            return members.all().stream()
-                    .filter(member -> linkAddressOf(member).isEmpty())
-                    .map(NodeId::name)
-                    .toList();
-        }
     }
 
     private final class LifecycleListener implements GroupLifecycle.Listener {
@@ -281,7 +253,7 @@ public final class GroupMember implements Group {
 
         @Override
         public void failed() {
-            history.interrupted(GroupContext.INTERRUPTED);
+            history.ifStarted().ifPresent(started -> started.interrupted(GroupContext.INTERRUPTED));
         }
 
         @Override
@@ -291,7 +263,7 @@ public final class GroupMember implements Group {
 
         @Override
         public void stable() {
-            history.interruptionOver();
+            history.ifStarted().ifPresent(started -> started.interruptionOver());
         }
 
         @Override
@@ -302,9 +274,9 @@ public final class GroupMember implements Group {
     }
 
     private void closeStreams() {
-        deployments.stop();
+        stopDeployments();
         CompletableFuture<Void> unused = durableTopics.stop();
-        history.close();
+        history.whenStarted(started -> started.close());
         events.close();
     }
 
@@ -314,6 +286,14 @@ public final class GroupMember implements Group {
 
     GroupContext context() {
         return session().context();
+    }
+
+    QueryService queries() {
+        return state.questions();
+    }
+
+    long rootSinceNanos() {
+        return rootSinceNanos;
     }
 
     /** The known members. */
@@ -341,7 +321,7 @@ public final class GroupMember implements Group {
     }
 
     public TransferHistory history() {
-        return history;
+        return history.get();
     }
 
     /** The sender of the current session. */
@@ -373,13 +353,13 @@ public final class GroupMember implements Group {
 
     /** Empty if this node only relays. */
     public Optional<Path> receiveDirectory() {
-        return storage.directory();
+        return receiveDirectory;
     }
 
     /** Replaces this member's labels. */
     public void relabel(SortedMap<String, String> changed) {
         labels.write(changed);
-        deployments.memberChanged();
+        deployments.ifStarted().ifPresent(started -> started.memberChanged());
     }
 
     /** The live members whose labels this node has received. */
@@ -479,42 +459,58 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
-        return Callbacks.handOver(releases.ask(directory));
+        return Callbacks.handOver(releases.get().ask(directory));
     }
 
     @Override
     public CompletionStage<Transfer> rollback(String directory, Optional<String> version, SendOptions options) {
-        return Callbacks.handOver(releases.rollback(directory, version, options));
+        return Callbacks.handOver(releases.get().rollback(directory, version, options));
     }
 
     @Override
     public Deployments deployments() {
-        return deployments.api();
+        return deployments.get().api();
     }
 
     public DeploymentService deploymentService() {
-        return deployments;
+        return deployments.get();
+    }
+
+    /** This member's state in the deployments that it follows. */
+    public List<NodeStatus.Deployment> deploymentSummary() {
+        return deployments.ifStarted().map(started -> started.summary()).orElse(List.of());
+    }
+
+    /** See {@link DeploymentService#stop}. */
+    public void stopDeployments() {
+        services.deployments().forget(deployments);
+        deployments.whenStarted(started -> started.stop());
+    }
+
+    /** See {@link DeploymentService#awaitStop}. */
+    public void awaitDeploymentsStopped() {
+        deployments.ifStarted().ifPresent(started -> started.awaitStop());
     }
 
     @Override
     public void receiveInto(Path directory) {
-        storage.receiveInto(directory);
-        deployments.memberChanged();
+        receiveDirectory = Optional.of(directory);
+        deployments.ifStarted().ifPresent(started -> started.memberChanged());
     }
 
     @Override
     public Source<ReceivedFile, NotUsed> received() {
-        return history.received();
+        return history.get().received();
     }
 
     @Override
     public Subscription onReceived(Consumer<? super ReceivedFile> listener) {
-        return history.listen(name, listener);
+        return history.get().listen(name, listener);
     }
 
     @Override
     public List<TransferStatus> transfers() {
-        return history.transfers();
+        return history.get().transfers();
     }
 
     @Override
@@ -598,12 +594,12 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<TransferTraffic> traffic(String transferId) {
-        return Callbacks.handOver(traffic.ask(transferId));
+        return Callbacks.handOver(traffic.get().ask(transferId));
     }
 
     @Override
     public Optional<Savings> savings(String transferId) {
-        return history.savings(TrafficSurvey.parse(transferId));
+        return history.get().savings(TrafficSurvey.parse(transferId));
     }
 
     @Override

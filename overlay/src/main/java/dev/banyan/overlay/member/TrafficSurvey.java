@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 
 /** Asks all members from whom they have received the content of a transfer, and responds to such queries. Any thread. */
 final class TrafficSurvey {
-    private static final String TOPIC = QueryService.RESERVED + "transfer-links";
+    static final String TOPIC = QueryService.RESERVED + "transfer-links";
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
 
     /** Within the default timeout of an admin request. */

@@ -82,7 +82,7 @@ final class NodeShutdown {
         node.control().beginStop();
         stopDeployments();
         // First, so that senders are notified.
-        node.services().hooks().close();
+        node.services().transfers().whenStarted(started -> started.hooks().close());
         CompletableFuture<?> listeners = CompletableFuture.allOf(
                 node.groups().stream().map(GroupMember::finishListeners).toArray(CompletableFuture<?>[]::new));
         await(
@@ -92,10 +92,7 @@ final class NodeShutdown {
                         .toArray(CompletableFuture<?>[]::new)),
                 settings.group().longestLeave().plus(settings.closeTimeout()));
         // Transfers that are still running keep their partial files for the next start.
-        await(
-                "release the resources of its transfers",
-                node.services().transfers().abandonAll(),
-                ABANDON_TIME);
+        abandonTransfers();
         node.groups().forEach(group -> group.lifecycle().abandon());
         await("let its topic listeners handle the received messages", listeners, settings.closeTimeout());
         node.mail().stop();
@@ -117,23 +114,30 @@ final class NodeShutdown {
         node.groups().forEach(GroupMember::cut);
         node.control().beginStop();
         stopDeployments();
-        node.services().hooks().abandon();
+        node.services().transfers().whenStarted(started -> started.hooks().abandon());
         node.mail().stop();
         node.links().reset();
-        await(
-                "release the resources of its transfers",
-                node.services().transfers().abandonAll(),
-                ABANDON_TIME);
+        abandonTransfers();
         node.groups().forEach(group -> group.lifecycle().abandon());
         node.links().abort();
         stopThreads();
         finished.complete(Done.getInstance());
     }
 
+    private void abandonTransfers() {
+        node.services()
+                .transfers()
+                .ifStarted()
+                .ifPresent(started -> await(
+                        "release the resources of its transfers",
+                        started.factory().abandonAll(),
+                        ABANDON_TIME));
+    }
+
     /** Before the hooks stop, so that an interrupted hook does not count as failed. */
     private void stopDeployments() {
-        node.groups().forEach(group -> group.deploymentService().stop());
-        node.groups().forEach(group -> group.deploymentService().awaitStop());
+        node.groups().forEach(GroupMember::stopDeployments);
+        node.groups().forEach(GroupMember::awaitDeploymentsStopped);
     }
 
     private void stopThreads() {
@@ -143,7 +147,7 @@ final class NodeShutdown {
         node.clock().stop();
         node.timer().shutdownNow();
         node.trust().stop();
-        node.services().fetch().close();
+        node.services().fetch().whenStarted(started -> started.close());
         node.services().disk().close();
         node.control().terminate(settings.closeTimeout());
         node.state().ifPresent(StateDirectory::close);

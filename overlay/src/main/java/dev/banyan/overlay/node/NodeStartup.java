@@ -2,18 +2,11 @@ package dev.banyan.overlay.node;
 
 import com.typesafe.config.Config;
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.bulk.disk.DiskPool;
-import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.deploy.DeploymentFile;
-import dev.banyan.overlay.deploy.DeploymentRecords;
 import dev.banyan.overlay.enrol.Enrolment;
-import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.hook.HookProgram;
-import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.link.LinkServiceException;
 import dev.banyan.overlay.link.emulation.EmulatedNetwork;
-import dev.banyan.overlay.member.NodeServices;
 import dev.banyan.overlay.node.config.Exposure;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeDirectories;
@@ -21,24 +14,15 @@ import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.overlay.node.control.ControlPlane;
 import dev.banyan.overlay.node.control.StateDirectory;
-import dev.banyan.overlay.patch.PatchResources;
 import dev.banyan.overlay.records.RecordFiles;
 import dev.banyan.overlay.records.RecordService;
 import dev.banyan.overlay.records.core.DurableRecord;
-import dev.banyan.overlay.release.receive.ReceivedDirectories;
-import dev.banyan.overlay.release.receive.ReceivedFiles;
 import dev.banyan.overlay.security.NodeTls;
-import dev.banyan.overlay.signing.SourcePolicy;
-import dev.banyan.overlay.transfers.TransferFactory;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -108,50 +92,5 @@ final class NodeStartup {
             node.crash();
             throw e;
         }
-    }
-
-    /** Creates the services that a node's groups share, and schedules the pruning of its receive directory. */
-    static NodeServices services(
-            NodeSettings settings,
-            TransferFactory transfers,
-            DiskPool disk,
-            Optional<NodeTls> tls,
-            DeploymentRecords deployments) {
-        FetchResources origins = new FetchResources(settings.origin(), settings.name());
-        ReceivedDirectories directories = new ReceivedDirectories(
-                settings.bulk().receiveOwners(),
-                FileOpener.SYSTEM,
-                InstantSource.system(),
-                disk::offer,
-                DeploymentFile::pinnedIds);
-        settings.group()
-                .receiveDirectory()
-                .filter(Files::isDirectory)
-                .ifPresent(path -> disk.offer(() -> directories.sweepAll(path)));
-        // Without a state directory there is no hook.
-        Hooks hooks = new Hooks(
-                settings.hook(),
-                settings.stateDirectory().orElse(Path.of("")).resolve("hooks"),
-                settings.name(),
-                directories::hookSucceeded);
-        return new NodeServices(
-                transfers,
-                settings.send(),
-                new AtomicLong(),
-                directories,
-                new ReceivedFiles(settings.stateDirectory().map(path -> path.resolve("received")), disk::offer),
-                hooks,
-                disk,
-                origins,
-                new PatchResources(
-                        settings.name(), settings.bulk().patch(), settings.send(), settings.stateDirectory()),
-                new SourcePolicy(
-                        settings.sources(),
-                        settings.cluster(),
-                        tls,
-                        settings.stateDirectory().map(path -> path.resolve("signed")),
-                        InstantSource.system()),
-                deployments,
-                settings.stateDirectory());
     }
 }

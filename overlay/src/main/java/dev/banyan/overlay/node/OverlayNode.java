@@ -10,8 +10,9 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferTracer;
 import dev.banyan.overlay.bulk.disk.DiskPool;
-import dev.banyan.overlay.deploy.DeploymentRecords;
+import dev.banyan.overlay.deploy.DeploymentWatch;
 import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.ServedBytes;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.group.SessionSource;
@@ -161,11 +162,12 @@ public final class OverlayNode implements Overlay {
                 settings.bulk().sourceLimitBitsPerSecond());
         this.sourceLimit = links.pacer(links.nextLoop(), limits.sourceBitsPerSecond());
         this.crossSiteLimit = links.pacer(links.nextLoop(), settings.bulk().crossSiteLimitBitsPerSecond());
-        TransferFactory transfers =
-                new TransferFactory(links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock);
-        DeploymentRecords deployments =
-                new DeploymentRecords(settings.name(), settings.deploy(), trust.records(), records);
-        this.services = NodeStartup.services(settings, transfers, disk, tls, deployments);
+        this.services = NodeFeatures.services(
+                settings,
+                () -> new TransferFactory(links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock),
+                disk,
+                tls,
+                new DeploymentWatch(settings.name(), settings.deploy(), trust.records(), records));
         this.shutdown = new NodeShutdown(
                 settings,
                 new NodeShutdown.Components(
@@ -244,12 +246,12 @@ public final class OverlayNode implements Overlay {
         return NodeStartup.start(asked, enrolment, System.getenv(), UnaryOperator.identity());
     }
 
-    /** Joins the cluster in the background, and resumes pending hooks. Called once, after construction. */
+    /** Joins the cluster in the background, and resumes the work of an earlier run. Called once, after construction. */
     void begin() {
         trust.catchUp();
         control.join(new ControlPlane.Node(self, state, clock, groups.values(), mail, this::giveUp));
         started = true;
-        state.ifPresent(directory -> services.hooks().resume());
+        NodeFeatures.resume(settings, services);
     }
 
     /** The node cannot stay; its owner hears of it by {@link #ended}. */
@@ -320,7 +322,12 @@ public final class OverlayNode implements Overlay {
 
     /** Returns the HTTP client, cache and threads for downloads. */
     public FetchResources origins() {
-        return services.fetch();
+        return services.fetch().get();
+    }
+
+    /** The bytes that download clients have received. */
+    ServedBytes servedBytes() {
+        return services.fetch().ifStarted().map(started -> started.given()).orElseGet(ServedBytes::new);
     }
 
     /** The event loops and the timer, each of which has one thread. */

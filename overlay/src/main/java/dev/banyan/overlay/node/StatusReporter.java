@@ -119,14 +119,14 @@ final class StatusReporter {
                 (int) running,
                 Collections.frequency(states, TransferStatus.State.COMPLETE),
                 ends(group.history().outcomeCounts()),
-                fetched(node.origins().given()),
+                fetched(node.servedBytes()),
                 progress(transfers, group.history().activity()),
                 resources(space),
                 certificate().orElse(null),
                 (node.id().isEdge() ? NodeRole.EDGE : NodeRole.CORE).text(),
                 countByRole(group.roles().values()),
                 site(group),
-                group.deploymentService().summary());
+                group.deploymentSummary());
     }
 
     private NodeStatus.SiteStatus site(GroupMember group) {

@@ -25,10 +25,13 @@ final class Bases {
     private static final int VERSIONS_MAX = 6;
 
     private final Supplier<Optional<Path>> receiveDirectory;
-    private final Optional<ContentCache> cache;
+    private final Supplier<Optional<ContentCache>> cache;
     private final Optional<SentVersions> sent;
 
-    Bases(Supplier<Optional<Path>> receiveDirectory, Optional<ContentCache> cache, Optional<SentVersions> sent) {
+    Bases(
+            Supplier<Optional<Path>> receiveDirectory,
+            Supplier<Optional<ContentCache>> cache,
+            Optional<SentVersions> sent) {
         this.receiveDirectory = receiveDirectory;
         this.cache = cache;
         this.sent = sent;
@@ -84,12 +87,12 @@ final class Bases {
 
     /** The cache entry of a key. It counts as used, so that the new version does not evict it. */
     Optional<Base> cached(String key) {
-        return cache.flatMap(store -> store.find(key)).map(found -> entry(key));
+        return cache.get().flatMap(store -> store.find(key)).map(found -> entry(key));
     }
 
     /** The cache entry that a key has or will have. Does not block. */
     Base entry(String key) {
-        return new Base(key, false, Base.file(cache.orElseThrow().path(key)));
+        return new Base(key, false, Base.file(cache.get().orElseThrow().path(key)));
     }
 
     List<Base> sent(String name) {

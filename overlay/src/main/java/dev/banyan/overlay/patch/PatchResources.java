@@ -19,6 +19,9 @@ import java.util.concurrent.TimeUnit;
 
 /** The threads and directories that the patches of all of a node's groups share. Threads exist only while there is work. Any thread. */
 public final class PatchResources {
+    /** Holds the retained versions, in the state directory. */
+    public static final String SENT_DIRECTORY = "sent";
+
     private static final int TASKS_MAX = 256;
     private static final int IDLE_SECONDS = 2;
 
@@ -44,7 +47,7 @@ public final class PatchResources {
         this.decoder = thread(node, "decoder");
         this.finder = thread(node, "finder");
         Executor writer = thread(node, "writer");
-        Optional<Path> directory = stateDirectory.map(path -> path.resolve("sent"));
+        Optional<Path> directory = stateDirectory.map(path -> path.resolve(SENT_DIRECTORY));
         this.sent = directory.map(
                 path -> new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer));
         if (directory.filter(Files::isDirectory).isPresent()) {

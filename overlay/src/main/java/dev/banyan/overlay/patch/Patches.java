@@ -12,6 +12,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.transfers.Announcer;
 import dev.banyan.overlay.transfers.PatchHandler;
@@ -45,39 +46,56 @@ public final class Patches implements PatchHandler {
             PatchResources resources,
             QueryService queries,
             Supplier<? extends Map<String, String>> sites,
-            Supplier<FetchRequests> downloads) {}
+            Supplier<FetchRequests> downloads,
+            Supplier<Optional<Path>> receiveDirectory,
+            Supplier<Optional<ContentCache>> cache) {}
 
-    private final Wiring wiring;
+    /** The parts that make and apply patches. A node that only receives files without offers does not need them. */
+    private static final class Workers {
+        final PatchResources resources;
+        final PatchMaker maker;
+        final PatchOffers offers;
+        final HeardOffers heard;
+        final PatchReceiver receiver;
+
+        Workers(Wiring wiring, PatchPolicy policy) {
+            this.resources = wiring.resources();
+            Bases stored = new Bases(wiring.receiveDirectory(), wiring.cache(), resources.sent);
+            this.maker = new PatchMaker(wiring, stored);
+            this.offers = new PatchOffers(wiring, stored, maker);
+            this.heard = new HeardOffers(wiring, stored, policy);
+            this.receiver = new PatchReceiver(wiring, heard, stored, maker);
+        }
+    }
+
+    private final TransferWiring transfers;
+    private final PatchMode mode;
     private final PatchPolicy policy;
-    private final PatchMaker maker;
-    private final PatchOffers offers;
-    private final HeardOffers heard;
-    private final PatchReceiver receiver;
+    private final Lazy<Workers> workers;
     private final Set<TransferId> missed = new LinkedHashSet<>();
 
-    public Patches(Wiring wiring, Supplier<Optional<Path>> receiveDirectory, Optional<ContentCache> cache) {
-        Bases stored = new Bases(receiveDirectory, cache, wiring.resources().sent);
-        this.wiring = wiring;
-        this.policy = new PatchPolicy(wiring.resources().mode);
-        this.maker = new PatchMaker(wiring, stored);
-        this.offers = new PatchOffers(wiring, stored, maker);
-        this.heard = new HeardOffers(wiring, stored, policy);
-        this.receiver = new PatchReceiver(wiring, heard, stored, maker);
+    /** Calls {@code wiring} when this node first offers a patch, or may receive one. */
+    public Patches(TransferWiring transfers, PatchMode mode, Supplier<Wiring> wiring) {
+        this.transfers = transfers;
+        this.mode = mode;
+        this.policy = new PatchPolicy(mode);
+        this.workers = new Lazy<>(() -> new Workers(wiring.get(), policy));
     }
 
     /** The source's side. Any thread. */
     public Offers offers() {
-        return offers;
+        return workers.get().offers;
     }
 
     /** Responds to {@link #OFFER}. Throws {@link IllegalArgumentException} if the query is malformed. */
     public CompletableFuture<byte[]> offered(byte[] query) {
         Offer offer = Offer.decode(query);
-        if (offer.transfer().source().equals(wiring.transfers().self().name()) || maker.awaitsBase(offer.target())) {
+        if (offer.transfer().source().equals(transfers.self().name())
+                || workers.get().maker.awaitsBase(offer.target())) {
             return CompletableFuture.completedFuture(new byte[0]);
         }
-        return heard.add(offer).thenApply(decision -> {
-            wiring.transfers().group().later(receiver::advance);
+        return workers.get().heard.add(offer).thenApply(decision -> {
+            transfers.group().later(workers.get().receiver::advance);
             return decision.base().isPresent() ? new byte[] {(byte) decision.index()} : new byte[0];
         });
     }
@@ -85,7 +103,7 @@ public final class Patches implements PatchHandler {
     /** Responds to {@link #REPEAT}: with one byte if there is an offer. Throws {@link IllegalArgumentException} if the query is malformed. */
     public CompletableFuture<byte[]> repeat(byte[] query) {
         FieldReader in = new FieldReader(query);
-        boolean exists = maker.repeat(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
+        boolean exists = workers.get().maker.repeat(TransferId.parse(in.text()), in.texts(Offer.BASES_MAX));
         return CompletableFuture.completedFuture(new byte[exists ? 1 : 0]);
     }
 
@@ -98,11 +116,10 @@ public final class Patches implements PatchHandler {
 
     @Override
     public PatchSupplier supplier(TransferHeader header) {
-        if (PatchHandler.carriesPatch(header)
-                || header.isRelayedOnlyBy(wiring.transfers().self())) {
+        if (PatchHandler.carriesPatch(header) || header.isRelayedOnlyBy(transfers.self())) {
             return PatchSupplier.NONE;
         }
-        if (wiring.resources().mode == PatchMode.NEVER) {
+        if (mode == PatchMode.NEVER) {
             return PatchSupplier.none(PatchPolicy.DISABLED);
         }
         if (!header.kind().announcesLength()) {
@@ -111,44 +128,53 @@ public final class Patches implements PatchHandler {
         if (!header.isWorthReusing()) {
             return PatchSupplier.NONE;
         }
-        return heard.of(header.id()).isPresent() || missed.contains(header.id()) || header.isOpen()
-                ? receiver.supplier(header)
+        boolean isOffered = workers.ifStarted()
+                .flatMap(started -> started.heard.of(header.id()))
+                .isPresent();
+        return isOffered || missed.contains(header.id()) || header.isOpen()
+                ? workers.get().receiver.supplier(header)
                 : PatchSupplier.none(PatchReceiver.NO_OFFER);
     }
 
     @Override
     public ContentSink openSink(TransferHeader header) {
-        return header.source().equals(wiring.transfers().self()) ? ContentSink.NONE : receiver.started(header);
+        return header.source().equals(transfers.self())
+                ? ContentSink.NONE
+                : workers.get().receiver.started(header);
     }
 
     @Override
     public TransferRunner receive(TransferRunner.Wiring parts, TransferCore core) {
-        return receiver.admits(core.header())
-                ? TransferRunner.spool(parts, core, wiring.resources().scratch)
+        return workers.get().receiver.admits(core.header())
+                ? TransferRunner.spool(parts, core, workers.get().resources.scratch)
                 : TransferRunner.relay(parts, core, "this node has not requested the patch");
     }
 
     @Override
     public void limited(TransferId id, long bitsPerSecond) {
-        maker.limited(id, bitsPerSecond);
+        workers.ifStarted().ifPresent(started -> started.maker.limited(id, bitsPerSecond));
     }
 
     @Override
     public void measured(AccessRate rate) {
-        policy.measured(wiring.transfers().nowNanos(), rate.down());
+        policy.measured(transfers.nowNanos(), rate.down());
     }
 
     @Override
     public void stateChanged(TransferHeader header, MemberState state) {
-        receiver.stateChanged(header, state);
-        if (state instanceof MemberState.Verified) {
-            maker.downloaded(header.id());
-        }
+        workers.ifStarted().ifPresent(started -> {
+            started.receiver.stateChanged(header, state);
+            if (state instanceof MemberState.Verified) {
+                started.maker.downloaded(header.id());
+            }
+        });
     }
 
     @Override
     public void ended(TransferId id) {
-        maker.ended(id);
-        receiver.ended(id);
+        workers.ifStarted().ifPresent(started -> {
+            started.maker.ended(id);
+            started.receiver.ended(id);
+        });
     }
 }

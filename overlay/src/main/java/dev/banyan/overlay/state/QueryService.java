@@ -3,6 +3,7 @@ package dev.banyan.overlay.state;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
@@ -30,6 +31,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -124,6 +126,9 @@ public final class QueryService {
     private final Group group;
     private final int questionBytesMax;
     private final Map<String, Answerer> answerers = new ConcurrentHashMap<>();
+    /** By the prefix of their queries. */
+    private final Map<String, Lazy<?>> features = new ConcurrentHashMap<>();
+
     private final Map<Long, Waiting> open = new ConcurrentHashMap<>();
 
     /** @param questionBytesMax longest question and answer */
@@ -253,6 +258,21 @@ public final class QueryService {
         answer(topic, question -> response.apply(question.bytes()).thenApply(bytes -> Optional.of(new Value(bytes))));
     }
 
+    /** Starts a feature, which registers its responders, when a query with this prefix arrives. */
+    public void startOnQuery(String prefix, Lazy<?> feature) {
+        features.put(prefix, feature);
+    }
+
+    private @Nullable Answerer responder(String topic) {
+        // Also if there is a responder, because another thread may still be starting its feature.
+        for (Map.Entry<String, Lazy<?>> feature : features.entrySet()) {
+            if (topic.startsWith(feature.getKey())) {
+                feature.getValue().start();
+            }
+        }
+        return answerers.get(topic);
+    }
+
     private static long newId() {
         return ThreadLocalRandom.current().nextLong();
     }
@@ -287,14 +307,10 @@ public final class QueryService {
     /** This node is asked. */
     @SuppressWarnings("FutureReturnValueIgnored") // the callback handles both outcomes
     public void asked(long id, String topic, Value question) {
-        Answerer answerer = answerers.get(topic);
-        if (answerer == null) {
-            group.answered(id, Optional.empty());
-            return;
-        }
         CompletableFuture<Optional<Value>> answer;
         try {
-            answer = answerer.answer(question);
+            Answerer answerer = responder(topic);
+            answer = answerer == null ? CompletableFuture.completedFuture(Optional.empty()) : answerer.answer(question);
         } catch (RejectedExecutionException e) {
             answer = CompletableFuture.failedFuture(
                     new OverlayException("more than " + WAITING_MAX + " queries are waiting for a response"));

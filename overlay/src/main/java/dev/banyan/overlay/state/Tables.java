@@ -3,6 +3,7 @@ package dev.banyan.overlay.state;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.Value;
@@ -60,6 +61,7 @@ public final class Tables {
     /** See {@link #revisionOf}. */
     private final Map<String, AtomicLong> revisions = new ConcurrentHashMap<>();
 
+    private final Map<String, Lazy<?>> features = new ConcurrentHashMap<>();
     private final List<TableWatch> watches = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
     /** When there was last no room; on the event loop. */
@@ -164,6 +166,11 @@ public final class Tables {
         watches.remove(watch);
     }
 
+    /** Starts a feature when any member has a value in its table. Call it before the group starts. */
+    public void startOnValue(String table, Lazy<?> feature) {
+        features.put(table, feature);
+    }
+
     // ---- what the group tells
 
     /** An entry is new here, or its owner has left or come back. */
@@ -172,6 +179,10 @@ public final class Tables {
             tables.computeIfAbsent(entry.table(), name -> new ConcurrentSkipListMap<>())
                     .put(entry.owner(), new Kept(entry, alive));
             tell(entry);
+            Lazy<?> feature = features.get(entry.table());
+            if (feature != null) {
+                feature.start();
+            }
         } else {
             forgotten(entry);
         }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Collects a {@link DurableReport} from all members, and contributes this node's part. */
 final class DurableSurvey {
-    private static final String QUERY = QueryService.RESERVED + "durable-topics";
+    static final String QUERY = QueryService.RESERVED + "durable-topics";
     private static final TopicCodec<DurableReport> CODEC = TopicCodec.cbor(DurableReport.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final Duration LAG_TIMEOUT = Duration.ofSeconds(2);

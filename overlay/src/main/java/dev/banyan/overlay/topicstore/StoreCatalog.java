@@ -34,10 +34,10 @@ final class StoreCatalog {
     /** This node's store comes first, because it is the cheapest to read. */
     private volatile List<KnownStore> stores = List.of();
 
-    StoreCatalog(StoreHost host, Executor disk) {
+    StoreCatalog(StoreHost host, Executor disk, long startedMillis) {
         this.host = host;
         this.disk = disk;
-        this.startedMillis = host.millis();
+        this.startedMillis = startedMillis;
         host.directory()
                 .map(directory -> directory.resolve(FILE))
                 .filter(Files::exists)

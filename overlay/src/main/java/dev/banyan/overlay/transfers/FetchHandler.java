@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
 /** Supplies the source or the destination of transfers that carry downloaded content. On the group's event loop. */
 public interface FetchHandler {
     /** This node is to supply content, from the origin or from its cache. */
-    void granted(String key, long grant);
+    void granted(CoordinatorEffect.FetchOrigin grant);
 
     /** Another member is about to download content that may be in this node's cache. */
     void lookUp(String key);

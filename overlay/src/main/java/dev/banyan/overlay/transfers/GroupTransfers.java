@@ -25,6 +25,7 @@ import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.TransferFeature;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkListener;
 import dev.banyan.overlay.link.OfferedLink;
@@ -44,7 +45,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,8 +91,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     private final TransferHistory history;
     private final ReceiveStorage storage;
     private final Releases releases;
-    private final Supplier<? extends FetchHandler> fetches;
-    private final Supplier<? extends PatchHandler> patches;
+    private final Lazy<? extends FetchHandler> fetches;
+    private final PatchHandler patches;
     private final Map<TransferId, Run> running = new HashMap<>();
     private final Map<TransferId, Sending> sending = new HashMap<>();
     private long runs;
@@ -102,13 +102,13 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
     private String endReason = "";
 
-    /** The suppliers are not called during construction, because the handlers send through this object. */
+    /** The handlers are not called during construction, because they send through this object. */
     public GroupTransfers(
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            Supplier<? extends FetchHandler> fetches,
-            Supplier<? extends PatchHandler> patches) {
+            Lazy<? extends FetchHandler> fetches,
+            PatchHandler patches) {
         this.wiring = wiring;
         this.self = wiring.self();
         this.group = wiring.group();
@@ -146,7 +146,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     public void announced(TransferHeader header) {
         releases.stamps().observe(header.stamp().millis());
         if (!knowsOffers && header.isWorthReusing()) {
-            patches.get().missedOffer(header);
+            patches.missedOffer(header);
         }
     }
 
@@ -241,7 +241,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             history.traces().receives(header, effect.trace());
         }
         Sending send = sending.get(header.id());
-        KindHandler handler = KindHandlers.select(header, wiring, storage, releases, fetches.get(), patches.get());
+        KindHandler handler = KindHandlers.select(header, wiring, storage, releases, fetches, patches);
         RunListener listener = new RunListener(header, ++runs, handler);
         TransferRunner runner = wiring.factory()
                 .start(
@@ -285,8 +285,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     public void refused(CoordinatorEffect.Refused effect) {
         LOG.warn("transfer {} refused: {}", effect.id(), effect.reason());
         if (!running.containsKey(effect.id())) {
-            fetches.get().refused(effect.id(), effect.reason());
-            patches.get().ended(effect.id());
+            fetches.ifStarted().ifPresent(started -> started.refused(effect.id(), effect.reason()));
+            patches.ended(effect.id());
         }
         Sending send = sending.get(effect.id());
         if (send != null && !running.containsKey(effect.id())) {
@@ -309,7 +309,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         if (run != null) {
             run.runner().limit(effect.bitsPerSecond());
             history.limited(effect.id(), effect.bitsPerSecond());
-            patches.get().limited(effect.id(), effect.bitsPerSecond());
+            patches.limited(effect.id(), effect.bitsPerSecond());
         }
     }
 
@@ -328,7 +328,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         resultsChanged(effect.id(), outcome);
         // Before the sender is notified, because it may query the status immediately.
         history.ended(effect.id(), effect.reason());
-        patches.get().ended(effect.id());
+        patches.ended(effect.id());
         Sending send = sending.get(effect.id());
         if (send != null) {
             outcome.ifPresent(known -> send.transfer().ended(known, effect.reason()));
@@ -379,7 +379,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
     @Override
     public void fetchOrigin(CoordinatorEffect.FetchOrigin effect) {
-        fetches.get().granted(effect.key(), effect.grant());
+        fetches.get().granted(effect);
     }
 
     @Override
@@ -390,7 +390,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     @Override
     public void close(String peerReason, String localReason, boolean keepPartial, Runnable done) {
         afterLast = done;
-        fetches.get().close(localReason);
+        fetches.whenStarted(started -> started.close(localReason));
         endReason = localReason;
         for (Run run : running.values()) {
             if (keepPartial) {
@@ -418,6 +418,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         private final TransferId id;
         private final long number;
         private final ContentSink sink;
+        private final CpuWait cpuWait = new CpuWait();
         private final ReceiveCompletion completion;
         private final Optional<SourcePolicy.Verification> verification;
         private final Optional<TransferSignature> presigned;
@@ -463,7 +464,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
         @Override
         public PatchSupplier patches() {
-            return patches.get().supplier(header);
+            return patches.supplier(header);
         }
 
         private void pass(TransferCoordinator.Call call) {
@@ -472,8 +473,9 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
         @Override
         public void measured(AccessRate rate) {
-            pass((coordinator, now) -> coordinator.measured(now, id, rate));
-            group.later(() -> patches.get().measured(rate));
+            boolean busy = cpuWait.wasBusy();
+            pass((coordinator, now) -> coordinator.measured(now, id, rate, busy));
+            group.later(() -> patches.measured(rate));
         }
 
         @Override
@@ -517,7 +519,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
                 wiring.tell(
                         (coordinator, now) -> coordinator.localState(now, id, withSavings(completion.reported(state))));
                 handler.stateChanged(state);
-                patches.get().stateChanged(header, state);
+                patches.stateChanged(header, state);
             });
         }
 

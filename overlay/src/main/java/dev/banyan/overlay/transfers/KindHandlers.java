@@ -13,6 +13,7 @@ import dev.banyan.overlay.release.receive.ReceiveStorage;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /** Selects the {@link KindHandler} of one transfer. This is where the kinds are connected to their features. */
 final class KindHandlers implements TransferKind.Visitor<KindHandler> {
@@ -20,7 +21,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
     private final TransferWiring wiring;
     private final ReceiveStorage storage;
     private final Releases releases;
-    private final FetchHandler fetches;
+    private final Supplier<? extends FetchHandler> fetches;
     private final PatchHandler patches;
 
     private KindHandlers(
@@ -28,7 +29,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            FetchHandler fetches,
+            Supplier<? extends FetchHandler> fetches,
             PatchHandler patches) {
         this.header = header;
         this.wiring = wiring;
@@ -43,7 +44,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
             TransferWiring wiring,
             ReceiveStorage storage,
             Releases releases,
-            FetchHandler fetches,
+            Supplier<? extends FetchHandler> fetches,
             PatchHandler patches) {
         return header.isRelayedOnlyBy(wiring.self())
                 ? new RelayHandler(wiring.settings().spool())
@@ -253,7 +254,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
     private final class FetchedHandler implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {
-            return fetches.run(start.parts(), start.core());
+            return fetches.get().run(start.parts(), start.core());
         }
 
         @Override
@@ -263,18 +264,18 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
 
         @Override
         public ContentSink openSink(CompletableFuture<Void> closed) {
-            return fetches.started(header, closed);
+            return fetches.get().started(header, closed);
         }
 
         @Override
         public void stateChanged(MemberState state) {
-            fetches.stateChanged(header, state);
+            fetches.get().stateChanged(header, state);
         }
 
         /** The next download of the key resumes the partial copy, unless its content is wrong. */
         @Override
         public boolean ended(CoordinatorEffect.End end) {
-            fetches.ended(header, end);
+            fetches.get().ended(header, end);
             return end.mayReturn() || !end.isWrongContent();
         }
     }

@@ -47,7 +47,7 @@ final class StoreRig implements AutoCloseable {
                 () -> millis);
         context = new StoreContext(
                 host,
-                new StoreCatalog(host, unsaved -> {}),
+                new StoreCatalog(host, unsaved -> {}, host.millis()),
                 (store, request, response) -> stores.get(store.node()).serve(request, answer -> {
                     assertThat(answer.answers(request)).isTrue();
                     response.accept(answer);

@@ -199,7 +199,7 @@ class TopicStoreTest {
         Files.writeString(directory.resolve("stores.json"), """
     {"version":1,"stores":[{"node":"c","id":7,"address":"x","patterns":["orders.>"],
     "maxAgeMillis":60000,"offlineSinceMillis":0}]}""");
-        StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run);
+        StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run, rig.context.host.millis());
         assertThat(catalog.of("orders.eu")).map(KnownStore::online).containsExactly(false);
 
         rig.pass(Duration.ofMinutes(1));
@@ -211,7 +211,7 @@ class TopicStoreTest {
         rig.online("a");
         Files.write(directory.resolve("stores.json"), rig.context.catalog.export(Integer.MAX_VALUE));
         rig.pass(StoreRig.STORE_WAIT);
-        StoreCatalog restarted = new StoreCatalog(rig.context.host, Runnable::run);
+        StoreCatalog restarted = new StoreCatalog(rig.context.host, Runnable::run, rig.context.host.millis());
 
         assertThat(restarted.all()).hasSize(2).allMatch(restarted::isAwaited);
     }

@@ -65,7 +65,7 @@ class DurableWritesTest {
     @Test
     void onlyCachesSkipTheSync() {
         assertThat(users(AtomicFile.class, "writeUnsynced"))
-                .containsOnly("CacheLabels", "DigestFile", "DownloadHistory", "SentVersions");
+                .containsOnly("CacheLabels", "ContentCache", "DigestFile", "DownloadHistory", "SentVersions");
     }
 
     /** The top-level classes that call or refer to the matching methods. */

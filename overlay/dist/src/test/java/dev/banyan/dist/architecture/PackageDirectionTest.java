@@ -24,6 +24,9 @@ class PackageDirectionTest {
     /** Every package may use it, except the pure cores. */
     private static final String DURABLE = "overlay.durable";
 
+    /** Every package may use it, except the pure cores. */
+    private static final String LAZY = "overlay.lazy";
+
     private static final List<String> FEATURES = List.of(
             "overlay.deploy..",
             "overlay.transfers..",
@@ -105,6 +108,7 @@ class PackageDirectionTest {
                 Part.of("overlay.security", "tree.config"),
                 Part.of(DIGEST),
                 Part.of(DURABLE),
+                Part.of(LAZY),
                 Part.of("overlay.text"),
                 Part.of("overlay.buffer"),
                 Part.of("overlay.admission", "tree.config"),
@@ -302,6 +306,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.member",
                         "overlay",
+                        "overlay.status",
                         "overlay.patch",
                         "overlay.bulk",
                         "overlay.bulk.coordinator",
@@ -412,12 +417,14 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "overlay.fetch.cache",
+                        "overlay.bulk.coordinator",
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
                         "overlay.fetch.origin.core"),
                 Part.of("server.http", "overlay.admission"),
                 Part.of(
                         "server.mirror",
+                        "overlay.bulk.coordinator",
                         "overlay",
                         "overlay.admission",
                         "overlay.deploy",
@@ -753,6 +760,7 @@ class PackageDirectionTest {
                 .onlyDependOnClassesThat(foreign()
                         .or(residesIn(DIGEST))
                         .or(residesIn(DURABLE))
+                        .or(residesIn(LAZY))
                         .or(residesIn(part.name()))
                         .or(residesInAny(part.knows())))
                 .allowEmptyShould(true)

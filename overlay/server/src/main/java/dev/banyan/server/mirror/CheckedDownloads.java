@@ -3,6 +3,7 @@ package dev.banyan.server.mirror;
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.Bundles;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.Origin;
 import dev.banyan.overlay.fetch.origin.OriginAnswer;
@@ -17,6 +18,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
 
 /**
  * Delivers content only after the registry has granted this client a GET of its first byte. Proxies and download policies in front of a
@@ -24,6 +26,8 @@ import java.util.concurrent.CompletionStage;
  */
 record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImages publicImages)
         implements GroupDownloads {
+    private static final Pattern MANIFEST_PATH = Pattern.compile(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
+
     /** They may concern the range, and not the client. */
     private static final Set<Integer> RANGE_REFUSED =
             Set.of(Status.BAD_REQUEST, Status.RANGE_NOT_SATISFIABLE, Status.NOT_IMPLEMENTED);
@@ -46,7 +50,7 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
 
     /** Sends the cheapest request that proves read access, and returns the closed response. Blocking. */
     static OriginAnswer check(Origin origin, OriginRequest request) throws OriginException {
-        boolean isManifest = request.url().path().matches(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
+        boolean isManifest = MANIFEST_PATH.matcher(request.url().path()).matches();
         // Docker Hub authorizes HEAD like GET, and counts each GET of a manifest as a pull.
         boolean isCounted = isManifest && request.url().host().endsWith("." + Registry.DOCKER_HUB);
         OriginAnswer answer = isCounted
@@ -91,13 +95,37 @@ record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImag
         return group.fetchAuthorized(content);
     }
 
+    @Override
+    public Optional<Bundles> bundles() {
+        return group.bundles();
+    }
+
+    /** Under the lease of a bundle, this client's GET of the whole blob is both the check and the download. Returns the closed response. */
+    private OriginAnswer checkOrDownload(OriginRequest request) throws IOException {
+        Optional<Bundles> bundles = bundles();
+        Optional<Bundles.PartDownload> leased =
+                bundles.isPresent() && request.digest().isPresent()
+                        ? bundles.get().beginDownload(request.digest().get())
+                        : Optional.empty();
+        if (leased.isEmpty()) {
+            return check(origins.origin(), request);
+        }
+        try (Bundles.PartDownload download = leased.get();
+                OriginAnswer answer = origins.origin().send(request, "GET", Map.of())) {
+            if (answer.status() == Status.OK) {
+                download.store(origins.origin().opened(request, answer));
+            }
+            return answer;
+        }
+    }
+
     /** Completes with empty if the response grants access, but does not describe the content. */
     private CompletionStage<Optional<OriginContent>> checked(URI uri, FetchOptions options) {
         return CompletableFuture.completedFuture(Origin.request(uri, options))
                 .thenApplyAsync(
                         request -> {
                             try {
-                                OriginAnswer answer = check(origins.origin(), request);
+                                OriginAnswer answer = checkOrDownload(request);
                                 publicImages.observe(request, answer);
                                 if (!isGranted(answer)) {
                                     throw new RefusedException(answer);

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
  * How long a shared cache may use a response without its origin (RFC 9111; RFC 5861, 4). Times are milliseconds since the epoch.
@@ -16,6 +17,8 @@ import java.util.concurrent.TimeUnit;
  * @param expiryMillis from when it must not be used even during an outage
  */
 record Freshness(long generatedMillis, long staleMillis, long expiryMillis) {
+    private static final Pattern SECONDS = Pattern.compile("\\d{1,12}");
+
     static final Freshness UNUSABLE = new Freshness(0, 0, 0);
 
     private static final List<String> PROHIBITING = List.of("no-store", "private", "no-cache");
@@ -23,6 +26,11 @@ record Freshness(long generatedMillis, long staleMillis, long expiryMillis) {
 
     /** RFC 9110, 15.1. A 304 counts like the response that it confirms. */
     private static final List<Integer> CACHEABLE_BY_DEFAULT = List.of(200, 203, 206, 301, 304, 308, 404, 410);
+
+    private record ParsedDate(String text, Optional<Instant> date) {}
+
+    /** The responses of one second have the same date, and parsing it is the most expensive step here. */
+    private static volatile ParsedDate lastDate = new ParsedDate("", Optional.empty());
 
     /** The strictest limits of a response and of the redirects that led to it. */
     static Freshness of(List<ResponseHead> chain, long nowMillis) {
@@ -41,7 +49,10 @@ record Freshness(long generatedMillis, long staleMillis, long expiryMillis) {
             String[] parts = directive.split("=", 2);
             directives.merge(parts[0].strip(), parts.length > 1 ? millis(parts[1]) : 0, Math::min);
         }
-        long date = response.date("Date").map(Instant::toEpochMilli).orElse(nowMillis);
+        long date = response.header("Date")
+                .flatMap(Freshness::parseDate)
+                .map(Instant::toEpochMilli)
+                .orElse(nowMillis);
         Optional<Long> lifetime = Optional.ofNullable(directives.get("s-maxage"))
                 .or(() -> Optional.ofNullable(directives.get("max-age")))
                 .or(() -> response.header("Expires")
@@ -69,10 +80,19 @@ record Freshness(long generatedMillis, long staleMillis, long expiryMillis) {
         return new Freshness(generated, stale, expiry);
     }
 
+    private static Optional<Instant> parseDate(String text) {
+        ParsedDate parsed = lastDate;
+        if (!parsed.text().equals(text)) {
+            parsed = new ParsedDate(text, ResponseHead.parseDate(text));
+            lastDate = parsed;
+        }
+        return parsed.date();
+    }
+
     /** An invalid number of seconds counts as 0. */
     private static long millis(String seconds) {
         String digits = seconds.replace("\"", "").strip();
-        return digits.matches("\\d{1,12}") ? TimeUnit.SECONDS.toMillis(Long.parseLong(digits)) : 0;
+        return SECONDS.matcher(digits).matches() ? TimeUnit.SECONDS.toMillis(Long.parseLong(digits)) : 0;
     }
 
     boolean isFreshAt(long nowMillis) {

@@ -2,9 +2,12 @@ package dev.banyan.server.mirror;
 
 import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.Bundles;
 import dev.banyan.overlay.fetch.FetchRequests;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import java.net.URI;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 
@@ -19,8 +22,20 @@ interface GroupDownloads {
     /** Returns content without a check at its origin. */
     CompletionStage<FetchedContent> fetchAuthorized(OriginContent content);
 
+    /** Returns the jobs that fetch small blobs together; empty while the node is not in its group. */
+    Optional<Bundles> bundles();
+
     static GroupDownloads of(Supplier<FetchRequests> requests) {
         return new GroupDownloads() {
+            @Override
+            public Optional<Bundles> bundles() {
+                try {
+                    return Optional.of(requests.get().bundles());
+                } catch (OverlayException e) {
+                    return Optional.empty();
+                }
+            }
+
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
                 return requests.get().fetch(uri, options);

@@ -112,7 +112,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
         } catch (IOException e) {
             throw new GroupException(e);
         }
-        if (!onlyCached && pull.client().authorizations().areReused()) {
+        if (!onlyCached) {
             recordLayers(body);
         }
         pull.exchange()
@@ -126,7 +126,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
 
     private void recordLayers(byte[] body) {
         try {
-            pull.client().layers().add(path.name(), JSON.readTree(body));
+            pull.client().layers().add(path.name(), JSON.readTree(body), pull.credentials());
         } catch (IOException e) {
             // The client judges the manifest. Its layers are then requested and authorized one by one.
         }

@@ -26,6 +26,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -36,6 +37,8 @@ import org.slf4j.LoggerFactory;
  * the repository, because a client stops at its first refusal. Blocking; any thread.
  */
 final class PublicImages {
+    private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
+
     private static final Logger LOG = LoggerFactory.getLogger(PublicImages.class);
 
     /** A record is renewed after its lifetime divided by this, and a private repository is checked again. */
@@ -197,8 +200,9 @@ final class PublicImages {
 
     private Optional<Grant> granted(OriginRequest request, OriginAnswer answer) {
         Optional<String> confirmed = answer.header(Relay.DIGEST);
-        Optional<String> digest =
-                request.digest().or(() -> confirmed).filter(text -> text.matches("sha256:[0-9a-f]{64}"));
+        Optional<String> digest = request.digest()
+                .or(() -> confirmed)
+                .filter(text -> DIGEST.matcher(text).matches());
         if (digest.isEmpty()
                 || !CheckedDownloads.isGranted(answer)
                 || answer.responses().stream().anyMatch(this::mayNeedCertificate)) {

@@ -118,9 +118,13 @@ final class Pull {
     }
 
     /**
-     * Gets a blob through the group. If authorizations are reused, it also starts on the small layers that follow it, each after its own check.
+     * Gets a blob through the group, and starts on the small layers that follow it. Each of them needs its own check.
      */
     FetchedContent fetchBlob(RegistryPath path) throws IOException {
+        boolean isWhole = exchange.header("Range").isEmpty();
+        if (isWhole) {
+            client.layers().requested(path, credentials()).forEach(this::readAhead);
+        }
         Optional<CompletableFuture<OptionalLong>> earlier =
                 client.authorizations().find(identity(path), System.nanoTime());
         OptionalLong bytes = earlier.isPresent() ? await(earlier.get(), unused -> {}) : OptionalLong.empty();
@@ -128,9 +132,8 @@ final class Pull {
                 bytes.isPresent()
                         ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
                         : fetchChecked(path, () -> client.fetch(uri(path), options(path))));
-        // A check ahead of time is worth its request only if the client's own request can reuse it.
-        if (client.authorizations().areReused() && exchange.header("Range").isEmpty()) {
-            client.layers().takeFollowing(path).forEach(this::readAhead);
+        if (isWhole) {
+            client.layers().granted(path).forEach(this::readAhead);
         }
         return content;
     }
@@ -158,7 +161,11 @@ final class Pull {
     }
 
     private String identity(RegistryPath path) {
-        return uri(path) + "\n" + exchange.headers("Authorization");
+        return uri(path) + "\n" + credentials();
+    }
+
+    String credentials() {
+        return exchange.headers("Authorization").toString();
     }
 
     private FetchOptions options(RegistryPath path) {

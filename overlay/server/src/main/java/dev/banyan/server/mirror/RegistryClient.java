@@ -41,7 +41,7 @@ final class RegistryClient {
     private final GroupDownloads group;
     private final Authorizations authorizations;
     private final PublicImages publicImages;
-    private final ImageLayers layers = new ImageLayers(System::nanoTime);
+    private final ImageLayers layers;
     private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
     private final Semaphore pending = new Semaphore(PENDING_MAX);
 
@@ -60,6 +60,10 @@ final class RegistryClient {
         this.registry = registry;
         this.origins = origins;
         this.group = group;
+        this.layers = new ImageLayers(
+                System::nanoTime,
+                authorizations.areReused(),
+                parts -> group.bundles().ifPresent(bundles -> bundles.expect(parts)));
     }
 
     Registry registry() {

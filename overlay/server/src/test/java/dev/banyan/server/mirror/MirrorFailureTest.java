@@ -12,6 +12,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.Bundles;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
@@ -166,6 +167,11 @@ class MirrorFailureTest {
                 Duration.ZERO,
                 false);
         GroupDownloads downloads = new GroupDownloads() {
+            @Override
+            public Optional<Bundles> bundles() {
+                return Optional.empty();
+            }
+
             @Override
             public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
                 return fromGroup(options);

@@ -30,7 +30,7 @@ final class AccessReports {
      * A transfer has moved bytes for a while. Its first window says nothing, since it began in it, nor does what it moves under a limit
      * of its own.
      */
-    void measured(TransferRecord transfer, AccessRate window, long nowNanos) {
+    void measured(TransferRecord transfer, AccessRate window, boolean busy, long nowNanos) {
         boolean first = !transfer.begun;
         transfer.begun = true;
         if (first || transfer.limit.bitsPerSecond() > 0) {
@@ -44,6 +44,11 @@ final class AccessReports {
             double overlap = overlap(nowNanos - other.measuredNanos);
             down += other.measured.down() * overlap;
             up += other.measured.up() * overlap;
+        }
+        if (busy) {
+            // Only a lower bound of the links' rates, which is no reason for a new plan.
+            estimate.add(new AccessRate((long) down, (long) up, false), nowNanos);
+            return;
         }
         estimate.add(new AccessRate((long) down, (long) up, window.upFull(), window.onlyTo()), nowNanos);
         AccessRate best = estimate.best(nowNanos);

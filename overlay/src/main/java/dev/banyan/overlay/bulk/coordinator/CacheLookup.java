@@ -31,11 +31,14 @@ final class CacheLookup {
     /** The wait for a keeper in the claimant's site, once another is known: a round trip to another continent. */
     private static final Duration NEARER_KEEPER_TIMEOUT = Duration.ofMillis(750);
 
+    /** The longest delay for a bundle, whose lease needs the response of every member. */
+    private static final Duration BUNDLE_TIMEOUT = Duration.ofSeconds(1);
+
     private static final int KEYS_MAX = 1000;
     private static final int SITES_MAX = 1024;
 
     /** The result of a lookup that this node began. One with a keeper may follow one without. */
-    record Result(String key, Optional<NodeId> keeper) {}
+    record Result(String key, Optional<NodeId> keeper, boolean lacksAllParts) {}
 
     /** @param via the child that reported it; null for this node */
     private record Keeper(NodeId member, @Nullable NodeId via) {}
@@ -47,6 +50,9 @@ final class CacheLookup {
         final Map<NodeId, Long> awaited = new TreeMap<>();
 
         final Map<Site, Keeper> keepers = new TreeMap<>();
+        /** The children, and this node, that have not confirmed that they lack all parts of a bundle. */
+        final Set<NodeId> mayHaveParts = new TreeSet<>();
+
         /** Whether a result was returned. */
         boolean reported;
         /** When a result without a keeper is due, even if responses are outstanding. */
@@ -94,6 +100,9 @@ final class CacheLookup {
         Lookup lookup = new Lookup(Optional.of(lastNumber), null);
         lookup.target = target;
         lookup.earlyResultNanos = expectsKeeper ? TreeProtocol.NEVER : nowNanos + NEW_CONTENT_TIMEOUT.toNanos();
+        if (Bundle.isKey(key)) {
+            lookup.earlyResultNanos = nowNanos + BUNDLE_TIMEOUT.toNanos();
+        }
         query(key, lookup, nowNanos);
     }
 
@@ -104,6 +113,10 @@ final class CacheLookup {
 
     private void query(String key, Lookup lookup, long nowNanos) {
         remember(key, lookup);
+        lookup.mayHaveParts.add(neighbourhood.self);
+        if (Bundle.isKey(key)) {
+            neighbourhood.children().forEach(lookup.mayHaveParts::add);
+        }
         if (lookup.number.isPresent()) {
             open.put(key, lookup);
             Stream.concat(Stream.of(neighbourhood.self), neighbourhood.children())
@@ -144,21 +157,27 @@ final class CacheLookup {
     }
 
     /** This node has searched its own cache. */
-    void searchedHere(String key) {
-        responded(neighbourhood.self, open.get(key));
+    void searchedHere(String key, boolean lacksAllParts) {
+        responded(neighbourhood.self, open.get(key), lacksAllParts);
     }
 
     /** A child's subtree has searched its caches. */
     void searched(TransferMessage.CachesSearched message, NodeId child) {
         Lookup lookup = open.get(message.key());
-        responded(child, lookup != null && lookup.number.equals(Optional.of(message.lookup())) ? lookup : null);
+        responded(
+                child,
+                lookup != null && lookup.number.equals(Optional.of(message.lookup())) ? lookup : null,
+                message.lacksAllParts().orElse(false));
     }
 
-    private void responded(NodeId node, @Nullable Lookup lookup) {
+    private void responded(NodeId node, @Nullable Lookup lookup, boolean lacksAllParts) {
         responders.add(node);
         overdue.remove(node);
         if (lookup != null) {
             lookup.awaited.remove(node);
+            if (lacksAllParts) {
+                lookup.mayHaveParts.remove(node);
+            }
         }
     }
 
@@ -228,13 +247,15 @@ final class CacheLookup {
         if (askedBy == null) {
             report(key, lookup, results);
         } else if (neighbourhood.role(askedBy) != null) {
-            neighbourhood.tell(askedBy, new TransferMessage.CachesSearched(key, lookup.number.orElseThrow()));
+            Optional<Boolean> lacksAllParts = lookup.mayHaveParts.isEmpty() ? Optional.of(true) : Optional.empty();
+            neighbourhood.tell(
+                    askedBy, new TransferMessage.CachesSearched(key, lookup.number.orElseThrow(), lacksAllParts));
         }
     }
 
     private static void report(String key, Lookup lookup, List<Result> results) {
         if (!lookup.reported || lookup.nearest.isPresent()) {
-            results.add(new Result(key, lookup.nearest));
+            results.add(new Result(key, lookup.nearest, lookup.mayHaveParts.isEmpty()));
         }
         lookup.reported = true;
         lookup.earlyResultNanos = TreeProtocol.NEVER;

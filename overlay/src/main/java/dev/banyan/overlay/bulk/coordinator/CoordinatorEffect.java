@@ -170,8 +170,9 @@ public sealed interface CoordinatorEffect {
      * the first byte on; {@link TransferCoordinator#fetching} tells that it is at it.
      *
      * @param grant for the header's {@link dev.banyan.overlay.bulk.transfer.OriginFetch}
+     * @param mayDownloadParts see {@link TransferMessage.FetchGranted}
      */
-    record FetchOrigin(String key, long grant) implements CoordinatorEffect {
+    record FetchOrigin(String key, long grant, Optional<Boolean> mayDownloadParts) implements CoordinatorEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.fetchOrigin(this);

@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
  * partial copy. A member that has lost its parent decides for its subtree. It waits briefly first, as does a new root, so that running
  * downloads can report again.
  *
+ * <p>The lease of a {@link Bundle} covers its parts. It is granted only if no member has, claims or downloads any of them. While it lasts, claims
+ * for a part wait.
+ *
  * <p>On busy machines the tree can fall apart for seconds and block progress reports. A second download would end the first and add to the
  * load. A member therefore waits longer while most of the group is outside its tree, and a root waits longer while its tree is being repaired.
  */
@@ -114,6 +117,9 @@ final class FetchLeases {
     private final TreeMap<String, Want> wants = new TreeMap<>();
     private final TreeMap<String, Claim> leases = new TreeMap<>();
     private final TreeMap<String, Fetch> fetches = new TreeMap<>();
+    /** The key of the leased bundle, by the key of each part, while {@link #fetches} has the bundle. */
+    private final TreeMap<String, String> bundleOfPart = new TreeMap<>();
+
     /** When expired entries were last removed from {@link #fetches}. */
     private long sweptNanos = NEVER_YET;
     /** Since when this node has no parent; never while it has one. */
@@ -197,6 +203,7 @@ final class FetchLeases {
         if (nowNanos - sweptNanos >= REPEAT.toNanos()) {
             sweptNanos = nowNanos;
             fetches.values().removeIf(fetch -> nowNanos - fetch.heardNanos() >= REMEMBERED.toNanos());
+            bundleOfPart.values().removeIf(bundle -> !fetches.containsKey(bundle));
         }
     }
 
@@ -345,7 +352,47 @@ final class FetchLeases {
         boolean isWithdrawn = fetch != null && fetch.whole() && transfers.fetched(key) == null;
         boolean goesOn =
                 fetch != null && !isWithdrawn && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
-        return goesOn || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos));
+        return goesOn
+                || isInLeasedBundle(key, nowNanos)
+                || (isInGroup(key, claim, fetch, nowNanos) && !isOver(claimedNanos, SLOW_GROUP, nowNanos));
+    }
+
+    private boolean isInLeasedBundle(String key, long nowNanos) {
+        String bundle = bundleOfPart.get(key);
+        Fetch fetch = bundle == null ? null : fetches.get(bundle);
+        return fetch != null && !fetch.whole() && !isSilent(fetch, nowNanos) && !roster.isStruck(fetch.member());
+    }
+
+    /** Grants or denies the lease of a bundle that has no keeper. */
+    private void decideBundle(TransferMessage.ClaimFetch claim, boolean lacksAllParts, long nowNanos) {
+        String key = claim.key();
+        // A member may have claimed a part after it responded to the lookup.
+        boolean mayDownload = lacksAllParts
+                && Bundle.partKeys(key).stream()
+                        .noneMatch(part -> leases.containsKey(part)
+                                || fetches.containsKey(part)
+                                || bundleOfPart.containsKey(part));
+        long grant = nextGrant(claim);
+        if (mayDownload) {
+            fetches.put(key, new Fetch(claim.member(), grant, false, List.of(), nowNanos));
+            coverParts(key);
+        }
+        cacheLookup.ignoreLateKeepers(key);
+        granted(new TransferMessage.FetchGranted(key, claim.member(), grant, Optional.of(mayDownload)), nowNanos);
+    }
+
+    private void coverParts(String bundle) {
+        transfers.markOffered(bundle);
+        Bundle.partKeys(bundle).forEach(part -> bundleOfPart.put(part, bundle));
+    }
+
+    /** Only the first claim for a key travels up, so a denial must reach all members. */
+    private void denied(TransferMessage.FetchGranted denial) {
+        leases.remove(denial.key());
+        neighbourhood.children().forEach(child -> neighbourhood.tell(child, denial));
+        if (wants.containsKey(denial.key())) {
+            effects.accept(new CoordinatorEffect.FetchOrigin(denial.key(), denial.grant(), denial.mayDownloadParts()));
+        }
     }
 
     private long nextGrant(TransferMessage.ClaimFetch claim) {
@@ -362,6 +409,10 @@ final class FetchLeases {
         Optional<NodeId> keeper = result.keeper();
 
         if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
+            if (keeper.isEmpty() && Bundle.isKey(key)) {
+                decideBundle(claim.message(), result.lacksAllParts(), nowNanos);
+                return;
+            }
             List<NodeId> keeperLeases = keeper.isEmpty() ? List.of() : withKeeperLease(fetch, claim.member());
             if (claim.message().preloads()) {
                 // A keeper that took over later would not send the content to the recipients of the preload.
@@ -412,6 +463,10 @@ final class FetchLeases {
 
     /** A grant is on its way to the member that claimed. */
     void granted(TransferMessage.FetchGranted message, long nowNanos) {
+        if (!message.mayDownloadParts().orElse(true)) {
+            denied(message);
+            return;
+        }
         if (message.member().equals(neighbourhood.self)) {
             Want want = wants.get(message.key());
             boolean isNews = want != null && want.grant < message.grant();
@@ -420,7 +475,10 @@ final class FetchLeases {
                 want.heardNanos = nowNanos;
             }
             if (isNews || (want == null && cacheLookup.isKeptHere(message.key()))) {
-                effects.accept(new CoordinatorEffect.FetchOrigin(message.key(), message.grant()));
+                effects.accept(
+                        new CoordinatorEffect.FetchOrigin(message.key(), message.grant(), message.mayDownloadParts()));
+            } else if (message.mayDownloadParts().isPresent()) {
+                declined(message.key(), message.grant(), nowNanos);
             }
             return;
         }
@@ -441,6 +499,10 @@ final class FetchLeases {
             fetches.put(
                     message.key(),
                     new Fetch(message.member(), message.grant(), message.whole(), keeperLeases, nowNanos));
+            if (known == null && !message.whole() && Bundle.isKey(message.key())) {
+                // This node may have replaced the root that granted the lease.
+                coverParts(message.key());
+            }
         }
         neighbourhood.tellParent(message);
     }

@@ -43,11 +43,6 @@ final class JoiningMembers {
         missing = null;
     }
 
-    /** The number of members according to the membership service. */
-    int groupSize() {
-        return group.size();
-    }
-
     /** This node is the root from now on. */
     void begin(long nowNanos) {
         rootUntilNanos = nowNanos + Math.min(patienceNanos, AFTER_CHANGE_OF_ROOT.toNanos());

@@ -124,6 +124,12 @@ final class KnownTransfers {
         return offeredKeys.get(bitOf(key));
     }
 
+    /** Records that a member may have the content, and the parts of a bundle. */
+    void markOffered(String key) {
+        offeredKeys.set(bitOf(key));
+        Bundle.partKeys(key).forEach(part -> offeredKeys.set(bitOf(part)));
+    }
+
     private static int bitOf(String key) {
         return Math.floorMod(key.hashCode(), OFFERED_KEYS_BITS);
     }
@@ -165,7 +171,7 @@ final class KnownTransfers {
         active.put(id, transfer);
         header.kind().cacheKey().ifPresent(key -> {
             downloads.put(id, transfer);
-            offeredKeys.set(bitOf(key));
+            markOffered(key);
             byKey.computeIfAbsent(key, absent -> new ArrayList<>()).add(transfer);
         });
         return transfer;

@@ -54,11 +54,6 @@ final class MemberTracker {
         this.arrivals = new JoiningMembers(settings.lostPatience());
     }
 
-    /** The number of members according to the membership service; known on every member. */
-    int groupSize() {
-        return arrivals.groupSize();
-    }
-
     /** Whether this node is the root and knows all members. */
     boolean isWhole() {
         return whole;

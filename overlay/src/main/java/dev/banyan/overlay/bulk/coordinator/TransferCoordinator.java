@@ -184,10 +184,15 @@ public final class TransferCoordinator {
 
     /** What this node received and sent of a transfer; what {@link TransferEffect.Measured} says. */
     public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate) {
+        return measured(nowNanos, id, rate, false);
+    }
+
+    /** The same, where {@code busy} says that the transfer had to wait for a CPU. */
+    public List<CoordinatorEffect> measured(long nowNanos, TransferId id, AccessRate rate, boolean busy) {
         TransferRecord transfer = transfers.get(id);
         // The rates of a starved node measure its CPU, not its links, and each report may cause a new plan.
         if (transfer != null && !starved) {
-            access.measured(transfer, rate, nowNanos);
+            access.measured(transfer, rate, busy, nowNanos);
         }
         return update(nowNanos);
     }
@@ -281,8 +286,19 @@ public final class TransferCoordinator {
             Optional<Site> site = Optional.of(neighbourhood.site).filter(own -> !own.isNone());
             leases.kept(new TransferMessage.ContentKept(key, neighbourhood.self, site), null, nowNanos);
         }
-        leases.cacheLookup.searchedHere(key);
+        leases.cacheLookup.searchedHere(key, false);
         return update(nowNanos);
+    }
+
+    /** Replaces {@link #lookedUp} for a {@link Bundle} of which this node neither has nor expects any part. */
+    public List<CoordinatorEffect> lacksAllParts(long nowNanos, String key) {
+        leases.cacheLookup.searchedHere(key, true);
+        return update(nowNanos);
+    }
+
+    /** Returns the {@link Bundle#scope} of this node's site. */
+    public String bundleScope() {
+        return Bundle.scopeOf(neighbourhood.site);
     }
 
     /** This node has a lease to serve content from its cache, but the entry is missing or damaged. */
@@ -451,13 +467,6 @@ public final class TransferCoordinator {
 
     private long nextWakeNanos(TransferRecord transfer) {
         return Math.min(transfer.nextWakeNanos(nowNanos), planning.nextWakeNanos(transfer, nowNanos));
-    }
-
-    /** Estimates how many members receive a transfer. */
-    public int recipientCount(TransferHeader header) {
-        return header.recipients().areAll()
-                ? roster.groupSize()
-                : header.recipients().size();
     }
 
     /** A number for a fetch of the content that is higher than all that this node knows. */

@@ -265,8 +265,19 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** That member fetches the content for the group: goes down to it, the way that its claim has come. */
-    record FetchGranted(String key, NodeId member, long grant) implements TransferMessage {
+    /**
+     * That member fetches the content for the group: goes down to it, the way that its claim has come.
+     *
+     * @param mayDownloadParts only for a {@link Bundle} without a keeper. True extends the lease to its parts. False grants nothing, and goes to
+     *     all members, so that they claim the parts separately. Earlier releases drop it
+     */
+    record FetchGranted(String key, NodeId member, long grant, Optional<Boolean> mayDownloadParts)
+            implements TransferMessage {
+        /** An ordinary lease. */
+        public FetchGranted(String key, NodeId member, long grant) {
+            this(key, member, grant, Optional.empty());
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.fetchGranted(this);
@@ -314,8 +325,17 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** The sender's subtree has searched its caches, and has sent its {@link ContentKept} messages: goes to the parent. */
-    record CachesSearched(String key, long lookup) implements TransferMessage {
+    /**
+     * The sender's subtree has searched its caches, and has sent its {@link ContentKept} messages: goes to the parent.
+     *
+     * @param lacksAllParts true if each of its members has confirmed that it has no part of a {@link Bundle}; absent from earlier releases
+     */
+    record CachesSearched(String key, long lookup, Optional<Boolean> lacksAllParts) implements TransferMessage {
+        /** A response that says nothing about parts. */
+        public CachesSearched(String key, long lookup) {
+            this(key, lookup, Optional.empty());
+        }
+
         @Override
         public void accept(Visitor visitor) {
             visitor.cachesSearched(this);

@@ -7,12 +7,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Says what a cache entry is, whose file name is a hash of its key. The label is {@code .NAME.label} beside the entry. Its lines are the key
  * and a display name; format 2 adds the line {@code format 2}. Blocking; any thread.
  */
 final class CacheLabels {
+    private static final Pattern LINE_BREAK = Pattern.compile("\\R");
+
     static final String SUFFIX = ".label";
 
     private static final String FORMAT_2 = "format 2";
@@ -40,7 +43,7 @@ final class CacheLabels {
     }
 
     private static String line(String text) {
-        return text.replaceAll("\\R", " ");
+        return LINE_BREAK.matcher(text).replaceAll(" ");
     }
 
     /** Empty if the entry has no readable label. */

@@ -79,7 +79,7 @@ public final class CacheMigration {
         MessageDigest whole = Sha256.create();
         long bytes = 0;
         try (InputStream in = Files.newInputStream(content)) {
-            byte[] chunk = new byte[CHUNK_BYTES];
+            byte[] chunk = new byte[(int) Math.min(CHUNK_BYTES, Files.size(content))];
             int length;
             while ((length = in.readNBytes(chunk, 0, chunk.length)) > 0) {
                 chunks.add(Digests.ofChunk(Unpooled.wrappedBuffer(chunk, 0, length)));

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch.cache;
 
+import dev.banyan.overlay.bulk.coordinator.Bundle;
 import dev.banyan.overlay.bulk.disk.FreeSpace;
 import dev.banyan.overlay.fetch.cache.ContentCache.StoredFile;
 import dev.banyan.overlay.fetch.origin.core.CacheKeys;
@@ -33,7 +34,7 @@ public final class CacheSpace {
     private static final int SPARE_SEGMENTS = 8;
 
     /** Small content is admitted without listing the directory, whose cost grows with the number of entries. */
-    private static final long SMALL_BYTES = 1 << 20;
+    private static final long SMALL_BYTES = Bundle.BYTES_MAX;
 
     /** How long the room that a listing found is relied on. Other programs also use the disk. */
     private static final Duration LISTING_VALID = Duration.ofSeconds(5);

@@ -4,6 +4,9 @@ import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.durable.AtomicFile;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,14 +21,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +47,9 @@ public final class ContentCache {
 
     /** Other files in the directory, such as {@code lost+found}, are not the cache's to evict. */
     private static final Pattern OWN_FILE = Pattern.compile("[0-9a-f]{64}|\\.[0-9a-f]{64}\\..+");
+
+    private static final FileAttribute<?> OWNER_ONLY =
+            PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
     /** A complete entry. */
     public record Kept(Path path, long bytes) {}
@@ -125,12 +135,19 @@ public final class ContentCache {
 
     /** Creates an empty file that counts as a partial file of the entry until it is renamed. */
     static Path temporaryFor(Path content) throws IOException {
-        return Files.createTempFile(content.toAbsolutePath().getParent(), "." + nameOf(content) + ".", ".new");
+        // Creation is exclusive, so the name needs no secure random number.
+        Path file = content.resolveSibling(
+                "." + nameOf(content) + "." + (ThreadLocalRandom.current().nextLong() >>> 1) + ".new");
+        return file.getFileSystem().supportedFileAttributeViews().contains("posix")
+                ? Files.createFile(file, OWNER_ONLY)
+                : Files.createFile(file);
     }
 
     /** Whether the entry is complete. */
     public boolean has(String key) {
-        return stat(path(key)).isPresent();
+        Path path = path(key);
+        // A miss is common, and costs an exception in stat.
+        return Files.isRegularFile(path) && stat(path).isPresent();
     }
 
     /** The entry, if it is complete; it counts as used now. */
@@ -247,8 +264,9 @@ public final class ContentCache {
                 CacheMigration.addDigests(part, key);
                 Files.move(part, path, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
             }
-        } finally {
+        } catch (IOException | RuntimeException e) {
             Files.deleteIfExists(part);
+            throw e;
         }
     }
 
@@ -289,6 +307,22 @@ public final class ContentCache {
         } finally {
             Files.deleteIfExists(part);
         }
+    }
+
+    /**
+     * Stores a blob of at most one maximal chunk. Its digest is also that of its only chunk, so it is hashed once.
+     *
+     * @throws StoreException if the key is not its digest
+     */
+    public void addBlob(String key, byte[] content) throws IOException {
+        MessageDigest whole = Sha256.create();
+        whole.update(content);
+        Digests.requireKey(key, whole);
+        byte[] digest = HexFormat.of().parseHex(key, Digests.KEY.length(), key.length());
+        int chunkBytes = Math.max(TransferHeader.CHUNK_BYTES_MIN, Integer.highestOneBit(2 * content.length - 1));
+        Path path = path(key);
+        DigestFile.write(path, content.length, chunkBytes, index -> digest);
+        AtomicFile.writeUnsynced(path, temporaryFor(path), out -> out.write(content));
     }
 
     /** All content, complete or not, least recently used first. */

@@ -221,7 +221,8 @@ public final class Origin implements AutoCloseable {
         return opened(request, answer);
     }
 
-    private Opened opened(OriginRequest request, OriginAnswer answer) {
+    /** Returns the content and the body of a successful response to a plain GET. */
+    public Opened opened(OriginRequest request, OriginAnswer answer) {
         Representation representation = rules.describe(request, answer.head());
         InputStream body = representation.identity().isPresent() ? answer.resumableBody() : answer.body();
         return new Opened(content(request, representation, answer), Optional.of(body));

@@ -14,11 +14,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** One request with its redirects. The client's credentials go only to the requested server, and cookies last for this chain. One thread. */
 final class RedirectChain {
+    private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
+
     private static final Logger LOG = LoggerFactory.getLogger(RedirectChain.class);
 
     private static final int REDIRECTS_MAX = 10;
@@ -113,7 +116,7 @@ final class RedirectChain {
     private void requireValidHeaders() throws OriginException {
         for (Map.Entry<String, String> header : request.headers().entrySet()) {
             String name = header.getKey();
-            if (!name.matches("[\\w!#$%&'*+.^`|~-]+")) {
+            if (!HEADER_NAME.matcher(name).matches()) {
                 // The name is not shown: a misplaced colon can make a token part of it.
                 throw new OriginException(Kind.PERMANENT, "a header name contains a space or a delimiter; correct it");
             }

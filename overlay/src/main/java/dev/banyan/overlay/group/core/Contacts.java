@@ -163,6 +163,11 @@ final class Contacts {
         return members;
     }
 
+    /** The number of members that this node knows, of either role and including itself. */
+    int groupSize() {
+        return Math.max(clusterList().size(), table.size());
+    }
+
     /** The members that a root expects in its tree, including itself. On a root with edge nodes, this reads the whole table. */
     List<NodeId> expected() {
         if (!edgeKnown || !root) {

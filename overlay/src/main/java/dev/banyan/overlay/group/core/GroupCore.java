@@ -115,6 +115,7 @@ public final class GroupCore {
     private boolean root;
     private boolean movesHeld;
     private long publishedBytes;
+    private long upLimitBitsPerSecond;
 
     /**
      * A node that is not in the tree yet.
@@ -161,10 +162,14 @@ public final class GroupCore {
         return start.learntFrom().isEmpty()
                 ? TransferCore.source(start.header(), settings.transfer())
                 : TransferCore.recovering(
-                        start.header(),
-                        settings.transfer(),
-                        start.learntFrom(),
-                        directory.recipientCount(start.header()));
+                        start.header(), settings.transfer(), start.learntFrom(), recipientCount(start.header()));
+    }
+
+    /** An estimate. A new edge node knows only itself until the member table arrives. */
+    private int recipientCount(TransferHeader header) {
+        return header.recipients().areAll()
+                ? Math.max(2, contacts.groupSize())
+                : header.recipients().size();
     }
 
     /**
@@ -544,6 +549,14 @@ public final class GroupCore {
         begin(now);
         carryOut(call.on(directory, now));
         finish();
+    }
+
+    /** Sets the node's upload limit for the plans of transfers; 0, the initial value, for no limit. */
+    public void upLimited(long now, long bitsPerSecond) {
+        if (bitsPerSecond != upLimitBitsPerSecond) {
+            upLimitBitsPerSecond = bitsPerSecond;
+            transfer(now, (coordinator, at) -> coordinator.upLimited(at, bitsPerSecond));
+        }
     }
 
     /** The application wants to leave the group, or the node stops; {@link TreeEvent.Left} is the answer. */

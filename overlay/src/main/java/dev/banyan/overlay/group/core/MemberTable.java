@@ -89,6 +89,15 @@ final class MemberTable {
         return others;
     }
 
+    /** The number of live members. Reads the whole table, but decodes no entry. */
+    int size() {
+        int[] count = {0};
+        if (state != null) {
+            state.forEachMember(entry -> count[0]++);
+        }
+        return count[0];
+    }
+
     /** See {@link StateCore#hasDeparted}. */
     boolean hasDeparted(NodeId member) {
         return state != null && state.hasDeparted(member);

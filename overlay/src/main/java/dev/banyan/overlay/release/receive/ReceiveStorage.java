@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
 
 /** Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread. */
 public final class ReceiveStorage {
@@ -18,15 +19,15 @@ public final class ReceiveStorage {
     private final ReceivedFiles files;
     private final Hooks hooks;
     private final DiskPool disk;
-    private volatile Optional<Path> directory;
+    private final Supplier<Optional<Path>> directory;
 
-    /** @param directory the initial receive directory */
+    /** @param directory returns the current receive directory */
     public ReceiveStorage(
             ReceivedDirectories directories,
             ReceivedFiles files,
             Hooks hooks,
             DiskPool disk,
-            Optional<Path> directory) {
+            Supplier<Optional<Path>> directory) {
         this.directories = directories;
         this.files = files;
         this.hooks = hooks;
@@ -36,17 +37,12 @@ public final class ReceiveStorage {
 
     /** The receive directory; empty if this node only relays. */
     public Optional<Path> directory() {
-        return directory;
-    }
-
-    /** Sets the receive directory for the transfers that are announced from now on. */
-    public void receiveInto(Path next) {
-        directory = Optional.of(next);
+        return directory.get();
     }
 
     /** Why a file, release or rollback must not change a name. */
     public Optional<String> refusal(String name) {
-        return directory.flatMap(path -> directories.reservations().refusal(path, name));
+        return directory().flatMap(path -> directories.reservations().refusal(path, name));
     }
 
     public ReceivedDirectories directories() {

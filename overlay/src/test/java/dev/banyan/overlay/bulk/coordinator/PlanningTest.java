@@ -490,4 +490,16 @@ class PlanningTest extends OneDirectory {
                         .extracting(StripePlan.Seat::node)
                         .containsExactlyInAnyOrder(SELF, FAR));
     }
+
+    @Test
+    void aBusyMemberReportsNoRateAndCountsItOnlyAsALowerBound() {
+        announced();
+        measured(AccessRate.UNKNOWN);
+
+        assertThat(told(directory.measured(0, STRIPED.id(), new AccessRate(40, 10, true), true))
+                        .toldTo(PARENT))
+                .isEmpty();
+        assertThat(measured(new AccessRate(5, 0, false)).toldTo(PARENT))
+                .containsExactly(new TransferMessage.AccessTold(SELF, new AccessRate(40, 10, false)));
+    }
 }

@@ -21,7 +21,7 @@ final class Ipv4Literal {
         if (!isAddress(host)) {
             return Optional.of(host);
         }
-        String[] parts = host.replaceFirst("\\.$", "").split("\\.", -1);
+        String[] parts = (host.endsWith(".") ? host.substring(0, host.length() - 1) : host).split("\\.", -1);
         long address = 0;
         for (int i = 0; i < parts.length; i++) {
             // The last number fills the remaining bytes.

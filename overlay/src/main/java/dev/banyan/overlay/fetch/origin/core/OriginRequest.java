@@ -5,6 +5,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /**
  * A client's request for content.
@@ -13,6 +14,8 @@ import java.util.TreeMap;
  * @param digest that the content must have: {@code sha256:} and 64 hexadecimal digits
  */
 public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<String> digest) {
+    private static final Pattern UNSAFE = Pattern.compile("[\\p{Cc}\\\\]");
+
     private static final int NAME_CHARS_MAX = 80;
 
     public OriginRequest {
@@ -35,7 +38,7 @@ public record OriginRequest(HttpUrl url, Map<String, String> headers, Optional<S
 
     /** A display name: the last segment of the path, or the host if that is no usable file name. */
     public String name() {
-        String last = url.lastSegment().replaceAll("[\\p{Cc}\\\\]", "_");
+        String last = UNSAFE.matcher(url.lastSegment()).replaceAll("_");
         return last.isBlank() || last.equals(".") || last.equals("..") || last.length() > NAME_CHARS_MAX
                 ? url.host().substring(0, Math.min(url.host().length(), NAME_CHARS_MAX))
                 : last;

@@ -1,0 +1,95 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Small blobs that share one lookup, one lease and one transfer. Its content is their concatenation. Its cache key lists them, so that a member
+ * needs no manifest to supply it: {@code bundle SCOPE DIGEST:LENGTH ...}, with digests in URL-safe Base64.
+ *
+ * @param scope identifies the site whose members may supply it. Different bundles can overlap, so across sites they could carry a blob twice
+ */
+public record Bundle(String scope, List<Part> parts) {
+    /** Keeps the key within its 1,024 bytes. */
+    public static final int PARTS_MAX = 16;
+
+    /** The largest bundle that this node requests. It bounds what arrives in vain if a client stops. */
+    public static final long BYTES_MAX = 2 << 20;
+
+    /** Larger blobs can arrive as patches. */
+    public static final long PART_BYTES_MAX = TransferHeader.REUSE_BYTES_MIN - 1;
+
+    private static final String PREFIX = "bundle ";
+    private static final int SCOPE_CHARS = 16;
+    private static final Pattern PART = Pattern.compile("([\\w-]{43}):([1-9]\\d{0,6})");
+
+    /**
+     * A blob of a bundle.
+     *
+     * @param key {@code sha256:} and 64 lower-case hexadecimal digits
+     */
+    public record Part(String key, int bytes) {}
+
+    public Bundle {
+        parts = List.copyOf(parts);
+    }
+
+    /** Returns the scope of the bundles of a site. */
+    public static String scopeOf(Site site) {
+        return Sha256.hex(site.path()).substring(0, SCOPE_CHARS);
+    }
+
+    /** Returns whether a cache key has the prefix of bundles. */
+    public static boolean isKey(String key) {
+        return key.startsWith(PREFIX);
+    }
+
+    /** Returns empty if the key is not that of a valid bundle. */
+    public static Optional<Bundle> parse(String key) {
+        if (!isKey(key)) {
+            return Optional.empty();
+        }
+        String[] words = key.substring(PREFIX.length()).split(" ", -1);
+        List<Part> parts = new ArrayList<>();
+        for (int index = 1; index < words.length; index++) {
+            Matcher part = PART.matcher(words[index]);
+            if (index > PARTS_MAX || !part.matches() || Integer.parseInt(part.group(2)) > PART_BYTES_MAX) {
+                return Optional.empty();
+            }
+            parts.add(new Part(
+                    Sha256.text(Base64.getUrlDecoder().decode(part.group(1))), Integer.parseInt(part.group(2))));
+        }
+        return parts.isEmpty() ? Optional.empty() : Optional.of(new Bundle(words[0], parts));
+    }
+
+    /** Returns the keys of the parts; none if the key is not that of a bundle. */
+    static List<String> partKeys(String key) {
+        return parse(key)
+                .map(bundle -> bundle.parts.stream().map(Part::key).toList())
+                .orElse(List.of());
+    }
+
+    /** Returns its cache key. */
+    public String key() {
+        StringBuilder key = new StringBuilder(PREFIX).append(scope);
+        for (Part part : parts) {
+            byte[] hash = HexFormat.of().parseHex(part.key().substring(Sha256.PREFIX.length()));
+            key.append(' ').append(Base64.getUrlEncoder().withoutPadding().encodeToString(hash));
+            key.append(':').append(part.bytes());
+        }
+        return key.toString();
+    }
+
+    /** Returns the length of its content. */
+    public long bytes() {
+        return parts.stream().mapToLong(Part::bytes).sum();
+    }
+}

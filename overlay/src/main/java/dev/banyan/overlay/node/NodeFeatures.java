@@ -1,0 +1,120 @@
+package dev.banyan.overlay.node;
+
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.deploy.DeploymentFile;
+import dev.banyan.overlay.deploy.DeploymentWatch;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.hook.Hooks;
+import dev.banyan.overlay.lazy.Lazy;
+import dev.banyan.overlay.member.NodeServices;
+import dev.banyan.overlay.member.TransferServices;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.patch.PatchResources;
+import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.release.receive.ReceivedFiles;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.signing.SourcePolicy;
+import dev.banyan.overlay.transfers.TransferFactory;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+
+/** Composes the services that a node's groups share. Each starts on first use, or with the node if an earlier run has left files for it. */
+final class NodeFeatures {
+    private static final String HOOKS = "hooks";
+    private static final String RECEIPTS = "received";
+
+    private NodeFeatures() {}
+
+    static NodeServices services(
+            NodeSettings settings,
+            Supplier<TransferFactory> factory,
+            DiskPool disk,
+            Optional<NodeTls> tls,
+            DeploymentWatch deployments) {
+        return new NodeServices(
+                new Lazy<>(() -> transfers(settings, factory.get(), disk, tls)),
+                new Lazy<>(() -> new FetchResources(settings.origin(), settings.name())),
+                new Lazy<>(() -> new PatchResources(
+                        settings.name(), settings.bulk().patch(), settings.send(), settings.stateDirectory())),
+                deployments,
+                disk,
+                settings.stateDirectory());
+    }
+
+    private static TransferServices transfers(
+            NodeSettings settings, TransferFactory factory, DiskPool disk, Optional<NodeTls> tls) {
+        ReceivedDirectories directories = new ReceivedDirectories(
+                settings.bulk().receiveOwners(),
+                FileOpener.SYSTEM,
+                InstantSource.system(),
+                disk::offer,
+                path -> DeploymentFile.pinnedIds(path));
+        // Without a state directory there is no hook.
+        Hooks hooks = new Hooks(
+                settings.hook(),
+                inState(settings, HOOKS).orElse(Path.of(HOOKS)),
+                settings.name(),
+                directories::hookSucceeded);
+        return new TransferServices(
+                factory,
+                settings.send(),
+                new AtomicLong(),
+                directories,
+                new ReceivedFiles(inState(settings, RECEIPTS), disk::offer),
+                hooks,
+                disk,
+                settings.bulk().patch(),
+                new SourcePolicy(
+                        settings.sources(),
+                        settings.cluster(),
+                        tls,
+                        inState(settings, "signed"),
+                        InstantSource.system()));
+    }
+
+    /** Schedules pending hooks, the pruning of stored versions and the migration of the cache. Blocking. */
+    static void resume(NodeSettings settings, NodeServices services) {
+        Optional<Path> received = settings.group().receiveDirectory();
+        if (hasFiles(received)) {
+            ReceivedDirectories directories = services.transfers().get().directories();
+            services.disk().offer(() -> directories.sweepAll(received.orElseThrow()));
+        }
+        if (hasFiles(inState(settings, RECEIPTS))) {
+            // Otherwise an event loop would read them.
+            services.transfers().start();
+        }
+        if (hasFiles(inState(settings, HOOKS))) {
+            services.transfers().get().hooks().resume();
+        }
+        if (hasFiles(inState(settings, PatchResources.SENT_DIRECTORY))) {
+            services.patches().start();
+        }
+        if (hasFiles(settings.origin().directory())) {
+            services.fetch().start();
+        }
+    }
+
+    private static Optional<Path> inState(NodeSettings settings, String name) {
+        return settings.stateDirectory().map(directory -> directory.resolve(name));
+    }
+
+    private static boolean hasFiles(Optional<Path> directory) {
+        if (directory.isEmpty() || !Files.isDirectory(directory.get())) {
+            return false;
+        }
+        try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory.get())) {
+            return entries.iterator().hasNext();
+        } catch (IOException | DirectoryIteratorException e) {
+            // The feature reports the fault.
+            return true;
+        }
+    }
+}

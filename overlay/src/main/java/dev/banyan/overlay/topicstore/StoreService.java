@@ -1,0 +1,269 @@
+package dev.banyan.overlay.topicstore;
+
+import dev.banyan.overlay.MemberValue;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.StateTable;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.listener.ListenerThreads;
+import dev.banyan.overlay.listener.SerialExecutor;
+import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.status.DurableReport;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.apache.pekko.Done;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the durable topics of one group on this node, once {@link DurableTopics} needs them. Any thread. */
+final class StoreService {
+    private static final Logger LOG = LoggerFactory.getLogger(StoreService.class);
+
+    private static final Duration TICK = Duration.ofMillis(200);
+
+    private final StoreHost host;
+
+    private final StateTable<KnownStore> table;
+    private final StoreCatalog catalog;
+    private final DurableNames names;
+    private final @Nullable TopicStore store;
+    private final Optional<KnownStore> self;
+    private final StoreCalls calls;
+    private final StoreContext context;
+    private final DurableSurvey survey;
+    private final List<StoreRecorder> recorders = new ArrayList<>();
+    private final Map<KnownStore, StoreRepair> repairs = new HashMap<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final boolean blank;
+    private final long joinedNanos;
+    private boolean ticking;
+    private boolean stopped;
+
+    /**
+     * Reads the group's files. Blocks.
+     *
+     * @throws OverlayException if the store cannot be opened
+     */
+    StoreService(DurableTopics.Wiring wiring, long joinedNanos, long joinedMillis) {
+        Executor serial = new SerialExecutor(ListenerThreads.POOL);
+        Executor files = new SerialExecutor(ListenerThreads.POOL);
+        DurableSettings settings = wiring.settings();
+        this.host = new StoreHost(
+                wiring.node(),
+                wiring.directory(),
+                settings,
+                wiring.streams(),
+                task -> serial.execute(() -> runGuarded(task)),
+                ListenerThreads.POOL,
+                wiring.nanoClock(),
+                System::currentTimeMillis);
+
+        this.table = wiring.tables().reserved(DurableTopics.TABLE, TopicCodec.cbor(KnownStore.class));
+        this.catalog = new StoreCatalog(host, files, joinedMillis);
+        this.names = new DurableNames(host, files);
+        this.store = settings.patterns().isEmpty() ? null : open(host);
+        String address = TopicFilter.INTERNAL_PREFIX
+                + Long.toHexString(ThreadLocalRandom.current().nextLong());
+        // A node that has stopped storing says so, or the others would wait for it.
+        boolean advertises = store != null
+                || catalog.all().stream().anyMatch(known -> known.node().equals(wiring.node()));
+        this.self = advertises
+                ? Optional.of(new KnownStore(
+                        wiring.node(),
+                        store == null ? 0 : store.id(),
+                        address,
+                        settings.patterns(),
+                        settings.maxAge().toMillis(),
+                        0))
+                : Optional.empty();
+        this.calls = new StoreCalls(host, catalog, address, store);
+        this.context = new StoreContext(host, catalog, calls, wiring.awaitsContact(), this::startTicks);
+        this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
+        this.blank = catalog.all().isEmpty();
+        this.joinedNanos = joinedNanos;
+        catalog.online(self.stream().toList());
+    }
+
+    private static TopicStore open(StoreHost host) {
+        try {
+            return TopicStore.open(host);
+        } catch (LinkageError e) {
+            throw new OverlayException(
+                    "banyan.topic.durable needs org.xerial:sqlite-jdbc and the module java.sql: " + e, e);
+        }
+    }
+
+    private static void runGuarded(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException e) {
+            LOG.error("internal error in durable topics", e);
+        }
+    }
+
+    /** Starts storing, and following the other stores. */
+    void start() {
+
+        table.onChange(change -> host.loop().execute(this::storesChanged));
+        host.loop().execute(() -> {
+            if (store != null) {
+                for (String pattern : host.settings().patterns()) {
+                    recorders.add(new StoreRecorder(host, store, new TopicFilter(pattern)));
+                }
+            }
+            tick();
+            self.ifPresent(own -> table.put(own).exceptionally(failure -> {
+                LOG.warn("cannot announce this node's store of durable topics: {}", failure.getMessage());
+                return Done.getInstance();
+            }));
+        });
+    }
+
+    /** Encodes as many of the known stores as fit. */
+    byte[] export(int bytesMax) {
+        return catalog.export(bytesMax);
+    }
+
+    /** Returns the known stores for a child, which has sent its own. */
+    CompletableFuture<byte[]> exchange(byte[] childStores, int bytesMax) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    // A child's list can be stale, so only a node that has just started without one takes it.
+                    if (blank
+                            && childStores.length > 0
+                            && !host.hasElapsed(host.settings().storeWait(), joinedNanos)) {
+                        learn("a child", childStores);
+                    }
+                    return catalog.export(bytesMax);
+                },
+                host.loop());
+    }
+
+    /** Adds the stores that the parent knows. */
+    CompletableFuture<Void> learnFromParent(String parent, byte[] stores) {
+        return CompletableFuture.runAsync(() -> runGuarded(() -> learn(parent, stores)), host.loop());
+    }
+
+    private void learn(String from, byte[] stores) {
+        try {
+            catalog.learn(stores);
+        } catch (IOException e) {
+            LOG.warn("ignoring the storing nodes that {} knows: {}", from, e.toString());
+        }
+        storesChanged();
+    }
+
+    private void storesChanged() {
+        if (!stopped) {
+            catalog.online(Stream.concat(
+                            table.all().stream()
+                                    .filter(entry -> entry.alive()
+                                            && entry.member()
+                                                    .equals(entry.value().node()))
+                                    .map(MemberValue::value),
+                            self.stream())
+                    .toList());
+            context.storesChanged();
+        }
+    }
+
+    private void startTicks() {
+        if (!ticking) {
+            ticking = true;
+            CompletableFuture.delayedExecutor(TICK.toMillis(), TimeUnit.MILLISECONDS, host.loop())
+                    .execute(() -> {
+                        ticking = false;
+                        tick();
+                    });
+        }
+    }
+
+    private void tick() {
+        if (stopped) {
+            return;
+        }
+        boolean busy = true;
+        try {
+            if (store != null) {
+                maintain(store);
+            }
+            busy = List.of(context.tick(), calls.tick(), names.tick(), store != null)
+                    .contains(true);
+        } finally {
+            if (busy) {
+                startTicks();
+            }
+        }
+    }
+
+    private void maintain(TopicStore own) {
+        own.tick();
+        recorders.forEach(StoreRecorder::tick);
+        List<KnownStore> peers = catalog.all().stream()
+                .filter(peer -> peer.online()
+                        && !peer.node().equals(host.node())
+                        && host.settings().patterns().stream()
+                                .anyMatch(pattern -> peer.storesAnyOf(new TopicFilter(pattern).key())))
+                .toList();
+        repairs.keySet().retainAll(peers);
+        peers.forEach(peer -> repairs.computeIfAbsent(peer, any -> new StoreRepair(host, own, calls, peer))
+                .tick());
+    }
+
+    Optional<StoredSubscription> subscribe(ReplayRequest request) {
+        boolean usesStores = request.needsStore()
+                || (!request.start().isLatest() && !catalog.of(request.key()).isEmpty());
+        return usesStores ? Optional.of(new StoredSubscription(context, names, request)) : Optional.empty();
+    }
+
+    StoredAcks acknowledgements(StreamId stream, int copies, Duration timeout, Executor callbacks) {
+        return new StoredAcks(context, StreamKey.of(stream), copies, timeout, callbacks);
+    }
+
+    CompletionStage<DurableReport> report(Collection<String> members) {
+        return survey.ask(members);
+    }
+
+    CompletionStage<Boolean> delete(String name) {
+        CompletableFuture<Boolean> existed = new CompletableFuture<>();
+        host.loop().execute(() -> {
+            try {
+                names.delete(name, existed);
+            } catch (OverlayException e) {
+                existed.completeExceptionally(e);
+            }
+        });
+        return existed;
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // closing the store does not fail
+    void stop() {
+        host.loop().execute(() -> {
+            if (!stopped) {
+                stopped = true;
+                context.stop();
+                CompletableFuture<Void> storeClosed =
+                        store == null ? CompletableFuture.completedFuture(null) : store.close();
+                names.saveAll(() -> storeClosed.thenRun(() -> closed.complete(null)));
+            }
+        });
+    }
+
+    /** Completes when {@link #stop} has closed the files. */
+    CompletableFuture<Void> stopped() {
+        return closed;
+    }
+}
