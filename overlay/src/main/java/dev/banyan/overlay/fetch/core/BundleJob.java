@@ -17,6 +17,9 @@ public final class BundleJob {
     /** An unused lease is returned after this time, because other members may be waiting for its parts. */
     static final Duration LEASE_IDLE_MAX = Duration.ofMillis(1500);
 
+    /** No download starts this long after the grant. Other members wait {@link #TIMEOUT} for the bundle, and get no part until the lease ends. */
+    static final Duration LEASE_MAX = Duration.ofSeconds(3);
+
     /** The progress of a job. */
     public enum Phase {
         /** The group has not responded, or another member holds the lease. */
@@ -35,6 +38,7 @@ public final class BundleJob {
     private final Set<String> downloading = new TreeSet<>();
     private Phase phase = Phase.CLAIMING;
     private long deadlineNanos;
+    private long leasedNanos;
     private long grant;
 
     public BundleJob(List<Bundle.Part> parts, long nowNanos) {
@@ -67,6 +71,7 @@ public final class BundleJob {
         grant = epoch;
         if (phase == Phase.CLAIMING) {
             phase = Phase.LEASED;
+            leasedNanos = nowNanos;
             deadlineNanos = nowNanos + LEASE_IDLE_MAX.toNanos();
         }
     }
@@ -111,7 +116,9 @@ public final class BundleJob {
 
     /** Applies the deadlines. */
     public void tick(long nowNanos) {
-        if (nowNanos - deadlineNanos >= 0 && downloading.isEmpty() && !isOver()) {
+        if (phase == Phase.LEASED && nowNanos - leasedNanos >= LEASE_MAX.toNanos()) {
+            end();
+        } else if (nowNanos - deadlineNanos >= 0 && downloading.isEmpty() && !isOver()) {
             phase = phase == Phase.LEASED ? Phase.ENDED : Phase.TIMED_OUT;
         }
     }

@@ -37,15 +37,29 @@ class BundleJobTest {
     }
 
     @Test
-    void onlyAnIdleLeaseExpires() {
+    void anIdleLeaseExpires() {
+        long idle = BundleJob.LEASE_IDLE_MAX.toNanos();
         job.leased(1, 0);
         job.beginDownload("a");
-        job.tick(TIMEOUT);
-        job.settled("a", true, TIMEOUT);
-        job.tick(TIMEOUT + 1);
+        job.settled("a", true, idle / 2);
+        job.tick(idle);
         assertThat(job.isOver()).isFalse();
-        job.tick(TIMEOUT + BundleJob.LEASE_IDLE_MAX.toNanos());
+        job.tick(idle / 2 + idle);
         assertThat(job.phase()).isEqualTo(BundleJob.Phase.ENDED);
+    }
+
+    @Test
+    void aSlowRegistryEndsTheLeaseAfterTheRunningDownloads() {
+        long longest = BundleJob.LEASE_MAX.toNanos();
+        job.leased(1, 0);
+        job.beginDownload("a");
+        job.tick(longest - 1);
+        assertThat(job.phase()).isEqualTo(BundleJob.Phase.LEASED);
+        job.tick(longest);
+        assertThat(job.beginDownload("b")).isFalse();
+        assertThat(job.isOver()).isFalse();
+        job.settled("a", true, longest);
+        assertThat(job.isOver()).isTrue();
     }
 
     @Test
