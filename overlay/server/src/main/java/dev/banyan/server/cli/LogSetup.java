@@ -11,22 +11,32 @@ import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.LayoutBase;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import ch.qos.logback.core.spi.ContextAwareBase;
+import java.io.File;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
- * Sends logs to stderr, because results go to stdout. An XML file with a pattern would load 500 more classes at every start. The system property
- * {@code logback.configurationFile} replaces this configuration.
+ * Sends logs to stderr, because results go to stdout. An XML file with a pattern would load 500 more classes at every start. A file that
+ * {@code logback.configurationFile} names, or {@code logback.xml} on the class path, replaces this configuration.
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
+    private static final Pattern URL_WITH_SCHEME = Pattern.compile("(file|jar|https?):.+");
+
     /** Called by Logback. */
     public LogSetup() {}
 
     @Override
     public ExecutionStatus configure(LoggerContext loggers) {
-        if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
+        // Its debug output has URLs and headers, with their credentials.
+        for (String prefix : List.of("", "banyan.shaded.")) {
+            // The build would relocate the name if it were one literal.
+            loggers.getLogger(prefix + String.join(".", "org", "apache", "hc")).setLevel(Level.OFF);
+        }
+        if (hasFile()) {
             return ExecutionStatus.INVOKE_NEXT_IF_ANY;
         }
         LayoutWrappingEncoder<ILoggingEvent> encoder = new LayoutWrappingEncoder<>();
@@ -43,12 +53,18 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
         Logger root = loggers.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.WARN);
         root.addAppender(stderr);
-        // Its debug output has URLs and headers, with their credentials.
-        for (String prefix : List.of("", "banyan.shaded.")) {
-            // The build would relocate the name if it were one literal.
-            loggers.getLogger(prefix + String.join(".", "org", "apache", "hc")).setLevel(Level.OFF);
-        }
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
+    }
+
+    /** Whether Logback will find a file. Without one, it would write all levels to stdout. */
+    private static boolean hasFile() {
+        String named = System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY);
+        if (named != null && (URL_WITH_SCHEME.matcher(named).matches() || new File(named).isFile())) {
+            return true;
+        }
+        ClassLoader loader = LogSetup.class.getClassLoader();
+        return Stream.of(named, ClassicConstants.TEST_AUTOCONFIG_FILE, ClassicConstants.AUTOCONFIG_FILE)
+                .anyMatch(name -> name != null && loader.getResource(name) != null);
     }
 
     /** The time, the level, the logger without its package, the message, and any stack trace. */
