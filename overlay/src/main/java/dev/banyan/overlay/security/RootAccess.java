@@ -2,17 +2,22 @@ package dev.banyan.overlay.security;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.channels.SeekableByteChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.SecureDirectoryStream;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFileAttributeView;
 import java.nio.file.attribute.PosixFileAttributes;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -34,18 +39,31 @@ public final class RootAccess {
 
     /** Reads text in UTF-8, subject to {@link #refuseForeignLinks}. */
     public static String read(Path file) throws IOException {
-        try (InputStream in = isRoot() ? openResolved(resolve(file)) : Files.newInputStream(file)) {
+        try (InputStream in = isRoot() ? Channels.newInputStream(openResolved(resolve(file))) : Files.newInputStream(file)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }
 
-    /** Fails if any part of the path has become a link. */
-    static InputStream openResolved(Path real) throws IOException {
+    /** Appends text in UTF-8 and syncs it, subject to {@link #refuseForeignLinks}. Creates a missing file. */
+    public static void append(Path file, String text) throws IOException {
+        OpenOption[] options = {
+            StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND, StandardOpenOption.SYNC
+        };
+        try (OutputStream out = isRoot()
+                ? Channels.newOutputStream(openResolved(resolve(file), options))
+                : Files.newOutputStream(file, options)) {
+            out.write(text.getBytes(StandardCharsets.UTF_8));
+        }
+    }
+
+    /** Fails if any part of the path has become a link. Opens for reading by default. */
+    static SeekableByteChannel openResolved(Path real, OpenOption... options) throws IOException {
+        Set<OpenOption> all = new HashSet<>(List.of(options));
+        all.add(LinkOption.NOFOLLOW_LINKS);
         try (DirectoryStream<Path> parent = openParent(real)) {
             return parent instanceof SecureDirectoryStream<Path> secure
-                    ? Channels.newInputStream(secure.newByteChannel(
-                            name(real), Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)))
-                    : Files.newInputStream(real, LinkOption.NOFOLLOW_LINKS);
+                    ? secure.newByteChannel(name(real), all)
+                    : Files.newByteChannel(real, all);
         } catch (NoSuchFileException e) {
             throw new NoSuchFileException(real.toString());
         }

@@ -46,6 +46,14 @@ class RootAccessTest {
     }
 
     @Test
+    void appendsToTheOperatorsFileAndCreatesAMissingOne() throws IOException {
+        RootAccess.append(own, " and more");
+        RootAccess.append(own.resolveSibling("new"), "first");
+        assertThat(own).hasContent("own and more");
+        assertThat(own.resolveSibling("new")).hasContent("first");
+    }
+
+    @Test
     void changesTheFileThatWasChecked() throws IOException {
         var mode = PosixFilePermissions.fromString("r-x------");
         RootAccess.change(own, (entry, directory) -> {

@@ -366,8 +366,7 @@ final class NodeSetup {
         String text = (isNew ? "# " : "\n# ")
                 + comment
                 + lines.stream().collect(Collectors.joining("\n  ", "\nbanyan {\n  ", "\n}\n"));
-        RootAccess.refuseForeignLinks(file);
-        Files.writeString(file, text, StandardOpenOption.CREATE, StandardOpenOption.APPEND, StandardOpenOption.SYNC);
+        RootAccess.append(file, text);
         if (isNew) {
             ServiceFiles.share(file, "rw-r--r--");
         }
