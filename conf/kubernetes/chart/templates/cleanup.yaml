@@ -11,7 +11,7 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded,hook-failed
 {{- end -}}
 
-{{- if .Values.edge.cleanUp }}
+{{- if dig "cleanUp" true .Values.edge }}
 {{- $name := include "banyan.cleanup" . }}
 {{- $core := dict "root" . "role" "core" }}
 {{- $edge := dict "root" . "role" "edge" }}
@@ -56,7 +56,10 @@ spec:
             - sh
             - -ec
             - |
-              rm -rf /var/lib/banyan/state/content
+              # The path may belong to a node that was set up outside Kubernetes.
+              if [ -O /var/lib/banyan/state ] && [ ! -e /var/lib/banyan/node.conf ]; then
+                rm -rf /var/lib/banyan/state/content || :
+              fi
               {{- if .Values.containerd.configure }}
               # A pod that was crashing has not run its preStop hook.
               banyan mirror setup containerd --undo "$0"

@@ -32,7 +32,10 @@ spec:
           command:
             - sh
             - -ec
-            - banyan mirror setup containerd --write "$0"; exec banyan node --config /etc/banyan/node.conf
+            - |
+              banyan mirror setup containerd --write "$0" ||
+                echo "warning: some pulls on this machine bypass the mirror; fix the error above, and delete this pod" >&2
+              exec banyan node --config /etc/banyan/node.conf
             - {{ quote .Values.containerd.configPath }}
           lifecycle:
             preStop:

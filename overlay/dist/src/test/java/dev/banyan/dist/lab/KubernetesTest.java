@@ -238,6 +238,7 @@ class KubernetesTest {
         awaitOneCluster(2);
         assertThat(control.run(identities)).isEqualTo(before);
         assertHostsUntouched();
+        assertThat(control.run("helm get hooks banyan -n banyan")).contains("banyan-cleanup");
     }
 
     @Test

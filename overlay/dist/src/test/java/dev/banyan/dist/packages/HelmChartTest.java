@@ -100,8 +100,11 @@ class HelmChartTest {
                             .asText())
                     .isNotEmpty();
             Files.delete(edge.volume("pod").resolve("join-token"));
+            // A host on which the set-up fails must not fail the installation.
+            Files.createFile(edge.volume("containerd").resolve(".banyan-staging"));
             edge.restart();
             edge.awaitReady();
+            assertThat(edge.volume("containerd").resolve("docker.io")).doesNotExist();
             kubernetes
                     .shell("kubectl apply --dry-run=server -f " + CHART.resolveSibling("banyan.yaml"))
                     .output();
@@ -142,6 +145,7 @@ class HelmChartTest {
                 assertThat(pod.at("/spec/priorityClassName").asText()).isEqualTo("high");
                 assertThat(pod.at("/spec/affinity").has("podAntiAffinity")).isTrue();
                 assertThat(pod.at("/spec/nodeSelector").toString()).contains("pool", "amd64");
+                assertThat(pod.at("/spec/containers/0/livenessProbe/httpGet/path").asText()).isEqualTo("/live");
                 assertThat(pod.at("/spec/volumes").toString()).contains("extra", "company-cas", "trusted.pem");
                 assertThat(pod.at("/spec/containers/0/volumeMounts").findValuesAsText("name"))
                         .contains("extra", "trust")
