@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
 
 /** Resolves the class paths of applications with Maven, from a private repository that contains this build's jars and POMs. */
 final class ApplicationBuild {
+    /** In place of an artifact: the web starter, with Gson instead of Jackson. */
+    static final String WEB_WITH_GSON = "web-with-gson";
+
     private static final Path DIRECTORY = Path.of("target", "applications").toAbsolutePath();
     private static final Path REPOSITORY = DIRECTORY.resolve("repository");
     private static final String VERSION = BuildVersion.get();
@@ -43,6 +46,17 @@ final class ApplicationBuild {
     }
 
     private static String dependency(String artifact) {
+        if (artifact.equals(WEB_WITH_GSON)) {
+            return """
+                    <dependency>
+                      <groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-web</artifactId>
+                      <exclusions>
+                        <exclusion><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-json</artifactId></exclusion>
+                      </exclusions>
+                    </dependency>
+                    <dependency><groupId>com.google.code.gson</groupId><artifactId>gson</artifactId></dependency>
+                    """;
+        }
         String source = artifact.startsWith("banyan")
                 ? "<groupId>dev.banyan</groupId><version>" + VERSION + "</version>"
                 : "<groupId>org.springframework.boot</groupId>";

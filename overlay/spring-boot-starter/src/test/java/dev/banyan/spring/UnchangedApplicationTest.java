@@ -6,9 +6,11 @@ import com.sun.net.httpserver.HttpServer;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.assertj.core.api.InstanceOfAssertFactories;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -17,12 +19,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Compares the auto-configuration report, beans, HTTP clients, converters and Jackson modules with and without the starter. */
+/** Compares the auto-configuration report, beans, HTTP clients, converters and Jackson modules with and without Banyan. */
 @Tag("extended")
 class UnchangedApplicationTest {
     private static final ApplicationBuild BUILD = new ApplicationBuild();
     private static final String STARTER = "banyan-spring-boot-starter";
     private static final String DECODED = "Price[at=1970-01-01T00:00:00Z, note=Optional[net], amount=1.5]";
+    private static final Map<String, String> OUTPUTS = new HashMap<>();
     private static HttpServer origin;
 
     @TempDir
@@ -46,6 +49,9 @@ class UnchangedApplicationTest {
         String three = System.getProperty("tested.boot-3");
         String four = System.getProperty("tested.boot-4");
         return List.of(
+                // This version has an older Jackson than the bundled modules.
+                new Application("3.5.0", "logging"),
+                new Application(three, "actuator"),
                 new Application(three, "json"),
                 new Application(three, "web-actuator"),
                 new Application(three, "webflux-actuator"),
@@ -65,9 +71,10 @@ class UnchangedApplicationTest {
         for (Application application : applications()) {
             BUILD.add(application.name("without"), application.boot(), application.artifacts());
             BUILD.add(application.name("with"), application.boot(), application.artifacts(STARTER));
+            BUILD.add(application.name("library"), application.boot(), application.artifacts("banyan-overlay"));
         }
-        BUILD.add("oldest-without", "3.5.0", List.of("spring-boot-starter"));
-        BUILD.add("oldest", "3.5.0", List.of("spring-boot-starter", STARTER));
+        BUILD.add(
+                "gson", System.getProperty("tested.boot-3"), List.of(ApplicationBuild.WEB_WITH_GSON, "banyan-overlay"));
         BUILD.resolve();
     }
 
@@ -86,31 +93,39 @@ class UnchangedApplicationTest {
         assertThat(facts(with)).isNotEmpty().containsExactlyInAnyOrderElementsOf(facts(without));
     }
 
-    /** Jackson's data binding is part of Banyan's API. This version also has an older Jackson than the bundled modules. */
-    @Test
-    void aBoot3ApplicationWithoutJacksonGainsOnlyItsModuleBeans() throws Exception {
-        String with = probe("oldest");
-        List<String> added = new ArrayList<>(facts(with));
-        added.removeAll(facts(probe("oldest-without")));
-
-        assertThat(with).contains(DECODED, "Scala: 7");
-        assertThat(added)
-                .filteredOn(fact -> !fact.contains(".JacksonAutoConfiguration"))
-                .map(fact -> fact.substring(ProbeApplication.FACT.length()))
-                .containsExactlyInAnyOrder(
-                        "bean jsonComponentModule", "bean jsonMixinModule", "bean jsonMixinModuleEntries");
+    @ParameterizedTest
+    @MethodSource("applications")
+    void theLibraryAloneChangesNothing(Application application) throws Exception {
+        assertThat(facts(probe(application.name("library"))))
+                .containsExactlyInAnyOrderElementsOf(facts(probe(application.name("without"))));
     }
 
+    /** Jackson's data binding is part of Banyan's API, so Spring MVC also has its converter. */
+    @Test
+    void anApplicationOnGsonKeepsItAsItsFirstJsonConverter() throws Exception {
+        assertThat(facts(probe("gson")))
+                .noneMatch(fact -> fact.contains("bean jacksonObjectMapper"))
+                .filteredOn(fact -> fact.contains("messageConverters"))
+                .last(InstanceOfAssertFactories.STRING)
+                .containsSubsequence("GsonHttpMessageConverter", "MappingJackson2HttpMessageConverter");
+    }
+
+    /** Runs an application, unless an earlier test has. */
     private String probe(String name) throws Exception {
-        return BUILD.probe(
-                name,
-                List.of(
-                        "http://127.0.0.1:" + origin.getAddress().getPort() + "/file",
-                        "--server.address=127.0.0.1",
-                        "--server.port=0",
-                        "--banyan.name=probe",
-                        "--banyan.state-directory=" + directory.resolve("state"),
-                        "--banyan.origin.directory=" + directory.resolve("cache")));
+        String output = OUTPUTS.get(name);
+        if (output == null) {
+            output = BUILD.probe(
+                    name,
+                    List.of(
+                            "http://127.0.0.1:" + origin.getAddress().getPort() + "/file",
+                            "--server.address=127.0.0.1",
+                            "--server.port=0",
+                            "--banyan.name=probe",
+                            "--banyan.state-directory=" + directory.resolve("state"),
+                            "--banyan.origin.directory=" + directory.resolve("cache")));
+            OUTPUTS.put(name, output);
+        }
+        return output;
     }
 
     private static List<String> facts(String output) {

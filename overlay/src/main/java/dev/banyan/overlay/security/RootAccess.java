@@ -39,7 +39,8 @@ public final class RootAccess {
 
     /** Reads text in UTF-8, subject to {@link #refuseForeignLinks}. */
     public static String read(Path file) throws IOException {
-        try (InputStream in = isRoot() ? Channels.newInputStream(openResolved(resolve(file))) : Files.newInputStream(file)) {
+        try (InputStream in =
+                isRoot() ? Channels.newInputStream(openResolved(resolve(file))) : Files.newInputStream(file)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
     }

@@ -110,6 +110,7 @@ class PackageDirectionTest {
                 Part.of(DURABLE),
                 Part.of(LAZY),
                 Part.of("overlay.text"),
+                Part.of("overlay.spring"),
                 Part.of("overlay.buffer"),
                 Part.of("overlay.admission", "tree.config"),
                 Part.of("overlay.link.emulation", "tree.config", "tree.latency", "tree.table"),

@@ -145,7 +145,9 @@ class HelmChartTest {
                 assertThat(pod.at("/spec/priorityClassName").asText()).isEqualTo("high");
                 assertThat(pod.at("/spec/affinity").has("podAntiAffinity")).isTrue();
                 assertThat(pod.at("/spec/nodeSelector").toString()).contains("pool", "amd64");
-                assertThat(pod.at("/spec/containers/0/livenessProbe/httpGet/path").asText()).isEqualTo("/live");
+                assertThat(pod.at("/spec/containers/0/livenessProbe/httpGet/path")
+                                .asText())
+                        .isEqualTo("/live");
                 assertThat(pod.at("/spec/volumes").toString()).contains("extra", "company-cas", "trusted.pem");
                 assertThat(pod.at("/spec/containers/0/volumeMounts").findValuesAsText("name"))
                         .contains("extra", "trust")

@@ -45,7 +45,8 @@ class LogSetupTest {
             Files.writeString(file, "<configuration/>");
             LoggerContext replaced = new LoggerContext();
             assertThat(new LogSetup().configure(replaced)).isEqualTo(ExecutionStatus.INVOKE_NEXT_IF_ANY);
-            assertThat(replaced.getLogger("org.apache.hc.client5.http.wire").isErrorEnabled()).isFalse();
+            assertThat(replaced.getLogger("org.apache.hc.client5.http.wire").isErrorEnabled())
+                    .isFalse();
         } finally {
             System.clearProperty(ClassicConstants.CONFIG_FILE_PROPERTY);
         }

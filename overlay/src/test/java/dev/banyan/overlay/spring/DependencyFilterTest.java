@@ -1,4 +1,4 @@
-package dev.banyan.spring;
+package dev.banyan.overlay.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,6 +26,7 @@ class DependencyFilterTest {
 
     @Test
     void anApplicationOnJackson2KeepsItsEndpointMapper() {
-        assertThat(match(Map.of(), DependencyFilter.BOOT_4_JACKSON_2)).containsExactly(true);
+        assertThat(match(Map.of(), DependencyFilter.BOOT_3_JACKSON, DependencyFilter.BOOT_4_JACKSON_2))
+                .containsExactly(true, true);
     }
 }

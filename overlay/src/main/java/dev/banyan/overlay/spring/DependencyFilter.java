@@ -1,4 +1,4 @@
-package dev.banyan.spring;
+package dev.banyan.overlay.spring;
 
 import io.netty.util.Version;
 import java.util.List;
@@ -25,6 +25,7 @@ import org.springframework.util.ClassUtils;
 final class DependencyFilter
         implements AutoConfigurationImportFilter, Condition, BeanClassLoaderAware, BeanFactoryAware, EnvironmentAware {
     static final String BOOT_3_NETTY = "org.springframework.boot.autoconfigure.netty.NettyAutoConfiguration";
+    static final String BOOT_3_JACKSON = "org.springframework.boot.autoconfigure.jackson.JacksonAutoConfiguration";
     static final String BOOT_4_JACKSON_2 =
             "org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration";
 
@@ -40,14 +41,14 @@ final class DependencyFilter
             "netty-transport-native-epoll",
             "netty-transport-native-unix-common");
 
-    /** Spring Boot's support for Jackson 2 brings the first two. */
+    /** Spring Boot's support for Jackson 2 brings the first two. The build would relocate complete names. */
     private static final List<String> OTHER_JACKSON_2_MODULES = List.of(
-            "com.fasterxml.jackson.datatype.jdk8.Jdk8Module",
-            "com.fasterxml.jackson.module.paramnames.ParameterNamesModule",
-            "com.fasterxml.jackson.module.kotlin.KotlinModule",
-            "com.fasterxml.jackson.dataformat.cbor.CBORFactory",
-            "com.fasterxml.jackson.dataformat.xml.XmlMapper",
-            "com.fasterxml.jackson.dataformat.yaml.YAMLFactory");
+            "datatype.jdk8.Jdk8Module",
+            "module.paramnames.ParameterNamesModule",
+            "module.kotlin.KotlinModule",
+            "dataformat.cbor.CBORFactory",
+            "dataformat.xml.XmlMapper",
+            "dataformat.yaml.YAMLFactory");
 
     private @Nullable ClassLoader loader;
     private @Nullable Environment environment;
@@ -80,13 +81,28 @@ final class DependencyFilter
                 isSet("spring.netty.leak-detection")
                         || !OWN_NETTY_MODULES.containsAll(
                                 Version.identify(loader).keySet());
-            case BOOT_4_JACKSON_2 ->
-                isSet("spring.http.converters.preferred-json-mapper")
-                        || isSet("spring.http.codecs.preferred-json-mapper")
-                        || !isPresent("tools.jackson.databind.ObjectMapper")
-                        || OTHER_JACKSON_2_MODULES.stream().anyMatch(this::isPresent);
+            case BOOT_3_JACKSON ->
+                usesJackson2()
+                        // Actuator depends on the same modules as Banyan.
+                        || isPresent("org.springframework.boot.actuate.endpoint.annotation.Endpoint")
+                        || (isPresent("org.springframework.http.converter.HttpMessageConverter")
+                                && !hasReplacedJackson());
+            case BOOT_4_JACKSON_2 -> usesJackson2() || !isPresent("tools.jackson.databind.ObjectMapper");
             default -> true;
         };
+    }
+
+    /** The web starter includes Jackson's modules, so an application that lacks them has excluded them. */
+    private boolean hasReplacedJackson() {
+        return isPresent("org.springframework.web.servlet.DispatcherServlet")
+                && (isPresent("com.google.gson.Gson") || isPresent("jakarta.json.bind.Jsonb"));
+    }
+
+    private boolean usesJackson2() {
+        return isSet("spring.http.converters.preferred-json-mapper")
+                || isSet("spring.mvc.converters.preferred-json-mapper")
+                || isSet("spring.http.codecs.preferred-json-mapper")
+                || OTHER_JACKSON_2_MODULES.stream().anyMatch(name -> isPresent("com.fasterxml.jackson." + name));
     }
 
     private boolean isSet(String property) {
