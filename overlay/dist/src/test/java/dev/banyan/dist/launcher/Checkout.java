@@ -40,7 +40,9 @@ final class Checkout implements AutoCloseable {
             "sha256sum",
             "sleep",
             "sort",
+            "stat",
             "stty",
+            "sync",
             "tail",
             "tr");
 

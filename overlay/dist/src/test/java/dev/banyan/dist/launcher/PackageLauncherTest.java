@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -21,7 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @DisabledOnOs(value = OS.WINDOWS, disabledReason = "a shell script")
 class PackageLauncherTest {
     private static final String PREPARING =
-            "preparing Banyan for Java 21.0.1 (first use), which takes up to a minute ...\n";
+            "preparing Banyan for Java 21.0.1 (first use), which can take a minute ...\n";
 
     @TempDir
     Path directory;
@@ -67,8 +69,7 @@ class PackageLauncherTest {
 
         Result first = run("version");
         assertThat(first.err()).isEqualTo(PREPARING);
-        assertThat(first.out().lines())
-                .contains("-XX:SharedArchiveFile=" + installed.toRealPath() + "/classes/one-21.0.1");
+        assertThat(first.out().lines()).contains("-XX:SharedArchiveFile=" + onlyArchive());
         assertThat(run("version")).satisfies(second -> {
             assertThat(second.err()).isEmpty();
             assertThat(second.out()).isEqualTo(first.out());
@@ -89,6 +90,38 @@ class PackageLauncherTest {
     }
 
     @Test
+    void aMovedPackageGetsAnArchiveOfItsOwn() throws IOException {
+        nameTheBuild("one");
+        checkout.write("java-archives", "");
+        run("version");
+
+        installed = Files.move(installed, directory.resolve("elsewhere"));
+
+        assertThat(run("version").err()).isEqualTo(PREPARING);
+        assertThat(run("version").err()).isEmpty();
+    }
+
+    @Test
+    void anInterruptedFirstUseRemovesOnlyItsOwnFiles() throws IOException {
+        nameTheBuild("one");
+        Path users = Files.writeString(installed.resolve("version.new"), "mine");
+        Checkout.executable(installed.resolve("runtime/bin/java"), """
+                #!/bin/sh
+                for argument; do
+                    case $argument in -XX:DumpLoadedClassList=*) : >"${argument#*=}" ;; esac
+                done
+                kill $PPID
+                exec sleep 60
+                """);
+        Files.writeString(installed.resolve("runtime/release"), "JAVA_VERSION=\"17.0.15\"\n");
+
+        assertThat(run("version").exitCode()).isEqualTo(143);
+
+        assertThat(users).hasContent("mine");
+        assertThat(installed.resolve("classes")).isEmptyDirectory();
+    }
+
+    @Test
     void startsWithoutAnArchiveWhereNoneCanBeMadeAndTriesOnceADay() throws IOException {
         nameTheBuild("one");
 
@@ -99,9 +132,7 @@ class PackageLauncherTest {
         });
         assertThat(run("version").err()).isEmpty();
 
-        Files.setLastModifiedTime(
-                installed.resolve("classes/one-21.0.1"),
-                FileTime.from(Instant.now().minus(Duration.ofDays(2))));
+        Files.setLastModifiedTime(onlyArchive(), FileTime.from(Instant.now().minus(Duration.ofDays(2))));
         assertThat(run("version").err()).isEqualTo(PREPARING);
     }
 
@@ -130,6 +161,14 @@ class PackageLauncherTest {
         assertThat(run("version").err())
                 .contains("is too old; install Java 17 or newer", "openjdk-17-jre-headless")
                 .hasLineCount(1);
+    }
+
+    private Path onlyArchive() throws IOException {
+        try (Stream<Path> files = Files.list(installed.toRealPath().resolve("classes"))) {
+            List<Path> all = files.toList();
+            assertThat(all).hasSize(1);
+            return all.get(0);
+        }
     }
 
     private void nameTheBuild(String name) throws IOException {
