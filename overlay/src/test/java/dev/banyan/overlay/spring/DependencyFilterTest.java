@@ -13,6 +13,8 @@ class DependencyFilterTest {
         environment.getPropertySources().addFirst(new MapPropertySource("test", properties));
         DependencyFilter filter = new DependencyFilter();
         filter.setEnvironment(environment);
+        // An application without further libraries.
+        filter.setBeanClassLoader(ClassLoader.getPlatformClassLoader());
         return filter.match(candidates, null);
     }
 
@@ -25,8 +27,16 @@ class DependencyFilterTest {
     }
 
     @Test
-    void anApplicationOnJackson2KeepsItsEndpointMapper() {
-        assertThat(match(Map.of(), DependencyFilter.BOOT_3_JACKSON, DependencyFilter.BOOT_4_JACKSON_2))
-                .containsExactly(true, true);
+    void jacksonIsConfiguredOnlyOnRequest() {
+        assertThat(match(Map.of(), DependencyFilter.BOOT_3_JACKSON)).containsExactly(false);
+        assertThat(match(
+                        Map.of("spring.http.converters.preferred-json-mapper", "jackson"),
+                        DependencyFilter.BOOT_3_JACKSON))
+                .containsExactly(true);
+    }
+
+    @Test
+    void anApplicationWithoutJackson3KeepsItsEndpointMapper() {
+        assertThat(match(Map.of(), DependencyFilter.BOOT_4_JACKSON_2)).containsExactly(true);
     }
 }
