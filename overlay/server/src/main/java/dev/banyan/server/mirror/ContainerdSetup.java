@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateEncodingException;
 import java.security.cert.X509Certificate;
@@ -123,7 +124,10 @@ public final class ContainerdSetup {
             throwFailures();
             directory.folders().forEach(this::checkUndone);
             throwFailures();
-            if (!hasChanged) {
+            if (!hasChanged && Files.notExists(directory.root())) {
+                // Not an error, because an earlier undo may have removed the directory.
+                warnings.accept("nothing to undo: " + directory.root() + " does not exist; check the path");
+            } else if (!hasChanged) {
                 changes.accept("nothing to undo in " + directory.root());
             }
         });
