@@ -55,7 +55,7 @@ class DurableWritesTest {
                         "ArchiveFiles",
                         "VerifiedImage",
                         // Appends to the operator's configuration, synchronously.
-                        "NodeSetup",
+                        "RootAccess",
                         // The output of a command, and of the build.
                         "RevokeCommand",
                         "ClassArchiveWarmup",
