@@ -18,8 +18,9 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <packages.directory>${banyan.root}/target/packages</packages.directory>
-    <!-- JDK modules of the archive with a bundled Java: those that nodes need, and jcmd for diagnosis. -->
-    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.sql,java.xml,jdk.charsets,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.unsupported</runtime.modules>
+    <!-- JDK modules of the archive with a bundled Java: those that nodes need, and jcmd for diagnosis. It has all of the JDK's security providers,
+         because the search for a missing one would load Bouncy Castle's. -->
+    <runtime.modules>java.base,java.logging,java.management,java.naming,java.net.http,java.security.jgss,java.smartcardio,java.sql,java.xml,java.xml.crypto,jdk.charsets,jdk.crypto.cryptoki,jdk.crypto.ec,jdk.httpserver,jdk.jcmd,jdk.jfr,jdk.management,jdk.net,jdk.security.jgss,jdk.unsupported</runtime.modules>
     <runtime.skip>true</runtime.skip>
     <!-- For the Debian package. Set -Dbanyan.maintainer="NAME <ADDRESS>" when distributing it. -->
     <banyan.maintainer>Banyan maintainers &lt;maintainers@banyan.invalid&gt;</banyan.maintainer>
