@@ -28,7 +28,6 @@ final class BuildCrew extends GroupCrew {
     @Override
     Map<String, Object> settings(int host) {
         Map<String, Object> settings = super.settings(host);
-
         settings.put("banyan.origin.proxy", "none");
         settings.put("banyan.bulk.patch", method.patches() ? "auto" : "never");
         return settings;

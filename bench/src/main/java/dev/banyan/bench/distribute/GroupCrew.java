@@ -142,7 +142,6 @@ class GroupCrew extends Crew {
 
     /** As {@link #turn}, but so long after the order some are killed, and started again when all others have the file. */
     KillTurn killTurn(Path file, List<Integer> killed, Duration after) {
-
         Path named = nextName(file);
         String name = String.valueOf(named.getFileName());
         long begin = send(named);

@@ -107,7 +107,6 @@ public final class DeploymentRecords {
         try {
             return Optional.of(LedgerCodec.decode(record.body()));
         } catch (IllegalArgumentException e) {
-
             LOG.warn("ignoring the deployment record {}: {}", record, e.getMessage());
             return Optional.empty();
         }

@@ -15,7 +15,6 @@ import java.util.concurrent.CompletionStage;
 /** The deployments of one group on this node, which outlive its sessions. Thread-safe. */
 public final class DeploymentService {
     private final DeployContext context;
-
     private final Followers followers;
     private final Rollouts rollouts;
     private final StatusQueries queries;

@@ -80,7 +80,6 @@ final class TrafficSurvey {
     }
 
     private static TransferTraffic traffic(GatheredAnswers<String> answers) {
-
         List<TransferTraffic.Link> links = new ArrayList<>();
         answers.byMember()
                 .forEach((to, response) -> response.lines()

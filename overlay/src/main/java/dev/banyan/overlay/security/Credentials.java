@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** By what a node proves who it is, as read from its files. */
 final class Credentials {
-
     /**
      * The key passes through a key store in memory, which has an empty password and is never written. PKCS #12 would spend 40,000
      * iterations of PBKDF2 on it at each start and reload. A JVM with another default, such as one in FIPS mode, keeps that.

@@ -15,7 +15,6 @@ import io.netty.handler.ssl.SslProvider;
  */
 record VerifiedTls(
         SslProvider provider, TlsContexts links, Credentials credentials, NodeTls.Ends ends, FileStamps marks) {
-
     /**
      * Reads the credentials and tries them out with themselves: those that others would refuse are refused here. That also saves the first
      * handshake the second that a fresh JVM takes for one.
@@ -30,9 +29,7 @@ record VerifiedTls(
         TlsContexts links = credentials.contexts(provider);
         try {
             TlsSelfTest.of(security, files, links, node);
-
             return new VerifiedTls(provider, links, credentials, credentials.ends(), marks);
-
         } catch (RuntimeException e) {
             links.release();
             throw e;

@@ -26,7 +26,6 @@ import java.util.function.LongSupplier;
  * or needs one. Until then it only asks each new parent for stores. Any thread.
  */
 public final class DurableTopics {
-
     static final String TABLE = Tables.RESERVED + "topic-stores";
     private static final String QUERY = StateMessage.Asked.TO_ROOT + "topic-stores";
 

@@ -116,7 +116,6 @@ final class StoreService {
 
     /** Starts storing, and following the other stores. */
     void start() {
-
         table.onChange(change -> host.loop().execute(this::storesChanged));
         host.loop().execute(() -> {
             if (store != null) {

@@ -39,7 +39,6 @@ import org.jspecify.annotations.Nullable;
  * ConfigException} that names the file, line, key and value where known, and the allowed values.
  */
 public final class NodeConfig {
-
     private static final String ROOT = "banyan";
     /** What only simulations read; nodes take it since the released version listed it. */
     private static final Map<String, Object> SIMULATED =
