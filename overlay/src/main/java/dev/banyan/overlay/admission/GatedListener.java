@@ -204,6 +204,10 @@ final class GatedListener extends AbstractActorWithTimers {
 
     /** Health checks and browsers leave HTTP connections idle as a matter of course. */
     private void timedOut(ActorRef connection) {
+        if (gate.areTimeoutsSuspended() && pending.containsKey(connection)) {
+            startTimeout(connection);
+            return;
+        }
         if (gate.handshake() != PortGate.Handshake.HTTP_REQUEST) {
             warn(connection, "no handshake within " + Durations.text(gate.timeout()));
         }

@@ -29,6 +29,7 @@ public final class PortGate extends Inet.AbstractSocketOption {
     private final Duration timeout;
     private final Map<InetSocketAddress, CompletionStage<?>> held = new ConcurrentHashMap<>();
     private volatile @Nullable ActorRef listener;
+    private volatile boolean suspended;
 
     PortGate(String name, Handshake handshake, Duration timeout) {
         this.name = name;
@@ -62,8 +63,17 @@ public final class PortGate extends Inet.AbstractSocketOption {
         response.whenComplete((done, failure) -> held.remove(peer, response));
     }
 
+    /** Sets whether the server is unable to read requests, as while it loads. No connection times out meanwhile. */
+    public void suspendTimeouts(boolean isSuspended) {
+        suspended = isSuspended;
+    }
+
+    boolean areTimeoutsSuspended() {
+        return suspended;
+    }
+
     boolean isHeld(InetSocketAddress peer) {
-        return held.containsKey(peer);
+        return suspended || held.containsKey(peer);
     }
 
     String name() {

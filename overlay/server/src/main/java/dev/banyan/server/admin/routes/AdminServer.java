@@ -37,6 +37,7 @@ public final class AdminServer {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
     private static final Duration SHUTDOWN_GRACE = Duration.ofSeconds(1);
 
+    private final PortGate gate;
     private final Supplier<AdminHttp> factory;
     private final CompletableFuture<Tcp.ServerBinding> binding = new CompletableFuture<>();
 
@@ -44,7 +45,8 @@ public final class AdminServer {
     private @Nullable AdminHttp http;
     private @Nullable CompletionStage<Done> stopped;
 
-    private AdminServer(Supplier<AdminHttp> factory) {
+    private AdminServer(PortGate gate, Supplier<AdminHttp> factory) {
+        this.gate = gate;
         this.factory = factory;
     }
 
@@ -54,6 +56,24 @@ public final class AdminServer {
             http = factory.get();
         }
         return Optional.ofNullable(http);
+    }
+
+    private synchronized boolean isLoaded() {
+        return http != null;
+    }
+
+    /** On a machine that is short of CPU time, loading can take longer than a client has for its request. */
+    private CompletionStage<Done> accept(Tcp.IncomingConnection connection, ActorSystem<?> system) {
+        if (isLoaded()) {
+            return serve(connection, system);
+        }
+        gate.suspendTimeouts(true);
+        try {
+            return serve(connection, system);
+        } finally {
+            gate.requested(connection.remoteAddress());
+            gate.suspendTimeouts(false);
+        }
     }
 
     /** Completes when the connection has ended. It never fails, because that would close the port. */
@@ -121,13 +141,14 @@ public final class AdminServer {
         }
         PortGate gate = PortGate.forHttp("admin port", HttpSettings.idleTimeout(settings));
         HostRule hosts = new HostRule(settings.host(), address);
-        AdminServer server = new AdminServer(() -> new AdminHttp(
-                system, settings, new AdminRoutes(system, settings, token, sessions, topics, backend, hosts, gate)));
+        Supplier<AdminHttp> factory = () -> new AdminHttp(
+                system, settings, new AdminRoutes(system, settings, token, sessions, topics, backend, hosts, gate));
+        AdminServer server = new AdminServer(gate, factory);
         int backlog = system.settings().config().getInt("pekko.http.server.backlog");
         return Tcp.get(system)
                 .bind(address.getHostAddress(), settings.port(), backlog, List.of(gate), false, Optional.empty())
                 .mapAsyncUnordered(
-                        HttpSettings.connectionsMax(settings), connection -> server.serve(connection, system))
+                        HttpSettings.connectionsMax(settings), connection -> server.accept(connection, system))
                 .to(Sink.ignore())
                 .run(system)
                 .thenApply(port -> server.bound(port, system))
