@@ -23,6 +23,7 @@ import picocli.CommandLine.Spec;
             FanoutBenchCommand.class,
             NodeBenchCommand.class,
             FleetBenchCommand.class,
+            ChaosBenchCommand.class,
             RepairBenchCommand.class,
             OverloadBenchCommand.class
         })

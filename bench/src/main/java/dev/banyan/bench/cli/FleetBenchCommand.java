@@ -8,8 +8,6 @@ import dev.banyan.bench.fleet.Phase;
 import dev.banyan.bench.live.Watcher;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
-import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -150,18 +148,7 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
 
     @Override
     FleetOptions options() {
-        if (!Files.isDirectory(directory)) {
-            throw new IllegalArgumentException("--dir must be an existing directory, was " + directory);
-        }
-        // A run is too long to find this out at its end.
-        if (html != null
-                && (Files.isDirectory(html)
-                        || !Files.isWritable(
-                                Files.exists(html)
-                                        ? html
-                                        : html.toAbsolutePath().resolveSibling(".")))) {
-            throw new IllegalArgumentException("--html must be a file in a writable directory, was " + html);
-        }
+        RunFiles.requireUsable(directory, html);
         return new FleetOptions(
                 new FleetOptions.Nodes(nodes, coreNodes, role == Role.edge, nodesPerJvm, tls),
                 phases.isEmpty() ? EnumSet.allOf(Phase.class) : EnumSet.copyOf(phases),
@@ -199,12 +186,7 @@ final class FleetBenchCommand extends BenchmarkCommand<FleetOptions, FleetReport
     @Override
     void judge(FleetReport report) {
         if (html != null) {
-            try {
-                Files.writeString(html, FleetPlots.page(report, commandLine()));
-            } catch (IOException e) {
-                throw new CommandFailedException(
-                        "cannot write the report to " + html + ": " + e + "; specify another file with --html", e);
-            }
+            RunFiles.writePage(html, FleetPlots.page(report, commandLine()));
         }
         if (!report.failures().isEmpty()) {
             throw new CommandFailedException(report.failures().stream()

@@ -37,6 +37,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final int DELAYED_PACKETS = 100_000;
 
     private static final int HOSTS_PER_NET = 250;
+    private static final String SWITCH_ADDRESS = "10.213.255.254";
 
     private final long pid = ProcessHandle.current().pid();
     private final String hub = PREFIX + pid + "-switch";
@@ -114,6 +115,23 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     /** Undoes {@link #disconnect}; does nothing if the host is connected. */
     public void reconnect(int host) {
         Shell.run("ip", "-n", hub, "link", "set", port(host), "master", "br0");
+    }
+
+    /** Gives the switch an address, from which a command {@linkplain #onSwitch on it} reaches all hosts, and returns it. */
+    public String addressSwitch() {
+        Shell.run("ip", "-n", hub, "address", "add", SWITCH_ADDRESS + "/16", "dev", "br0");
+        Shell.run("ip", "-n", hub, "link", "set", "lo", "up");
+        return SWITCH_ADDRESS;
+    }
+
+    /** Returns the words in front of a command that runs on the switch, in a mount namespace of its own. */
+    public List<String> onSwitch() {
+        return List.of("ip", "netns", "exec", hub);
+    }
+
+    /** Like {@link #on}, but the command stays in the mount namespace of its caller. */
+    public List<String> enter(int host) {
+        return List.of("nsenter", "--net=/var/run/netns/" + hosts.get(host));
     }
 
     /** Returns the names of the network namespaces, including that of the switch. */

@@ -41,6 +41,7 @@ public final class FleetBench {
         try (Ports ports = new Ports();
                 RunDirectory directory = new RunDirectory(
                         options.directory(),
+                        "fleet",
                         options.keep(),
                         network.map(HostNetwork::namespaces).orElse(List.of()));
                 Processes processes = new Processes(options, layout, directory, network, ports)) {

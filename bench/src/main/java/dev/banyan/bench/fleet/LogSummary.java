@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 public record LogSummary(
         long warnings, long errors, @Nullable String firstError) {
     /** Reads all logs in a directory. */
-    static LogSummary of(Path directory) {
+    public static LogSummary of(Path directory) {
         long warnings = 0;
         long errors = 0;
         String firstError = null;

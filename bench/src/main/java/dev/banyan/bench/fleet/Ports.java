@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * therefore lie outside the ephemeral range, and in blocks that this object reserves against concurrent runs by
  * listening on their first port until it is closed. Not thread-safe.
  */
-final class Ports implements AutoCloseable {
+public final class Ports implements AutoCloseable {
     private static final Path EPHEMERAL_RANGE = Path.of("/proc/sys/net/ipv4/ip_local_port_range");
     /** The default of Linux, and of every new network namespace. It includes the range of macOS. */
     private static final int DEFAULT_EPHEMERAL_FIRST = 32_768;
@@ -35,7 +35,7 @@ final class Ports implements AutoCloseable {
      *
      * @throws BenchException if there is none
      */
-    int take() {
+    public int take() {
         while (next < end) {
             int port = next++;
             Optional<ServerSocket> socket = listen(port);

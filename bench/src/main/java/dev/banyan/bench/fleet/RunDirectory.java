@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * The working directory of a run. A shell process removes it, and the run's network namespaces, when its standard input
  * ends. That happens on {@link #close}, and also when this JVM is killed. Thread-safe.
  */
-final class RunDirectory implements AutoCloseable {
+public final class RunDirectory implements AutoCloseable {
     /**
      * Arguments: the directory, or "" to keep it; then the namespaces. Each input line lists the processes that may
      * still write to the directory. They end by themselves when this JVM does, and are given 10 s for it.
@@ -38,10 +38,15 @@ final class RunDirectory implements AutoCloseable {
     private final Path root;
     private final Process cleaner;
 
-    /** @throws BenchException if the directory cannot be created */
-    RunDirectory(Path parent, boolean keep, List<String> namespaces) {
+    /**
+     * Creates the directory.
+     *
+     * @param benchmark part of its name
+     * @throws BenchException if it cannot be created
+     */
+    public RunDirectory(Path parent, String benchmark, boolean keep, List<String> namespaces) {
         try {
-            root = Files.createTempDirectory(parent, "banyan-fleet-").toRealPath();
+            root = Files.createTempDirectory(parent, "banyan-" + benchmark + "-").toRealPath();
             List<String> command = new ArrayList<>();
             // In a session of its own, it survives a SIGKILL of the whole process group.
             Programs.find("setsid").ifPresent(setsid -> command.add(setsid.toString()));
@@ -57,12 +62,12 @@ final class RunDirectory implements AutoCloseable {
         }
     }
 
-    Path root() {
+    public Path root() {
         return root;
     }
 
     /** Returns a subdirectory, which is created if necessary. */
-    Path directory(String name) {
+    public Path directory(String name) {
         try {
             return Files.createDirectories(root.resolve(name));
         } catch (IOException e) {
@@ -80,7 +85,7 @@ final class RunDirectory implements AutoCloseable {
     }
 
     /** Sets the processes that must end before the directory is removed. */
-    synchronized void usedBy(List<Long> pids) {
+    public synchronized void usedBy(List<Long> pids) {
         try {
             String line = pids.stream().map(String::valueOf).collect(Collectors.joining(" ", "", "\n"));
             cleaner.getOutputStream().write(line.getBytes(StandardCharsets.US_ASCII));

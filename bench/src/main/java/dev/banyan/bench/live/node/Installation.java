@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 /** How Banyan is run here: by the launcher that started the benchmark, with all that it does for a quick start, or without one by the JVM alone. */
 public final class Installation {
     private static final String HOME = "banyan.home";
+    private static final String MAIN = "dev.banyan.server.Main";
     /** As the launcher has it; with the JVM's own choice memory would depend on the size of the machine. */
     private static final String COLLECTOR = "-XX:+UseSerialGC";
 
@@ -32,7 +33,7 @@ public final class Installation {
     public static Installation present() throws IOException {
         String home = System.getProperty(HOME);
         if (home == null || !Files.isExecutable(Path.of(home, "banyan"))) {
-            return new Installation(java("dev.banyan.server.Main"));
+            return new Installation(java(MAIN));
         }
         String launcher = Path.of(home, "banyan").toString();
         Process build = new ProcessBuilder(launcher, "version")
@@ -53,15 +54,37 @@ public final class Installation {
         return new Installation(List.of(launcher));
     }
 
+    /**
+     * Returns the build in a directory: a checkout or package with its launcher, or just the jars in {@code lib}.
+     *
+     * @throws BenchException if it has neither
+     */
+    public static Installation in(Path directory) {
+        Path launcher = directory.toAbsolutePath().resolve("banyan");
+        if (Files.isRegularFile(launcher) && Files.isExecutable(launcher)) {
+            return new Installation(List.of(launcher.toString()));
+        }
+        Path jars = launcher.resolveSibling("lib");
+        if (!Files.isDirectory(jars)) {
+            throw new BenchException(directory + " has neither the launcher 'banyan' nor the directory 'lib';"
+                    + " specify a checkout or an unpacked archive");
+        }
+        return new Installation(java(MAIN, jars.resolve("*").toString()));
+    }
+
     /** Runs a main class from the class path of this JVM. */
     static List<String> java(String mainClass) {
+        return java(mainClass, System.getProperty("java.class.path"));
+    }
+
+    private static List<String> java(String mainClass, String classPath) {
         List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         words.add(COLLECTOR);
         if (Runtime.version().feature() >= NEWER_JVM_SINCE) {
             words.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
         }
-        words.addAll(List.of("-cp", System.getProperty("java.class.path"), mainClass));
+        words.addAll(List.of("-cp", classPath, mainClass));
         return words;
     }
 

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** What the JDK's {@code jcmd} tells of another JVM. It makes that one work, so it comes after everything else. */
-final class JvmTools {
+public final class JvmTools {
     private static final Pattern TOTAL = Pattern.compile("(?m)^Total\\s+\\d+\\s+(\\d+)");
     private static final Pattern CLASSES =
             Pattern.compile("(?m)^java\\.cls\\.(loadedClasses|sharedLoadedClasses)=(\\d+)");
@@ -27,7 +27,7 @@ final class JvmTools {
     private final Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
 
     /** Bytes of the objects that are in use; collects garbage first. Empty without a {@code jcmd}. */
-    Optional<Long> liveHeapBytes(long pid) {
+    public Optional<Long> liveHeapBytes(long pid) {
         return ask(pid, "GC.class_histogram").map(told -> {
             Matcher total = TOTAL.matcher(told);
             if (!total.find()) {

@@ -7,6 +7,9 @@ import java.util.Locale;
 
 /** A plot of curves as SVG, coloured by the style sheet of the page around it. */
 public final class Plot {
+    /** The style sheet has so many colours. */
+    public static final int CURVES_MAX = 4;
+
     private static final int WIDTH = 560;
     private static final int HEIGHT = 356;
     private static final int LEFT = 64;
@@ -172,7 +175,7 @@ public final class Plot {
     }
 
     /** Round values within the range, some six of them. */
-    private static List<Double> ticks(Axis axis, double least, double most) {
+    static List<Double> ticks(Axis axis, double least, double most) {
         double raw = (most - least) / TICKS;
         double power = Math.pow(10, Math.floor(Math.log10(raw)));
         double step = axis.logarithmic()

@@ -1,6 +1,7 @@
 package dev.banyan.bench.simulate.report;
 
 import java.util.List;
+import java.util.stream.Collectors;
 
 /** An HTML page of plots, in one file that needs no other. */
 public final class PlotPage {
@@ -40,19 +41,29 @@ public final class PlotPage {
 
     /** Returns a page with the command, its plots and its text report. */
     public static String of(String title, String command, List<Plot> plots, List<String> report) {
-        return start(title, title, command, plots) + "<pre class=\"table\">" + Text.escaped(String.join("\n", report))
-                + "</pre>\n" + END;
+        return start(title, title, command, plots) + text(report);
+    }
+
+    /** Like {@link #of(String, String, List, List)}, with a timeline above the plots. */
+    public static String of(String title, String command, Lanes timeline, List<Plot> plots, List<String> report) {
+        return heading(title, title, command) + timeline.svg() + grid(plots) + text(report);
+    }
+
+    private static String text(List<String> report) {
+        return "<pre class=\"table\">" + Text.escaped(String.join("\n", report)) + "</pre>\n" + END;
     }
 
     /** Returns the page up to the end of the plots. */
     static String start(String title, String heading, String command, List<Plot> plots) {
-        StringBuilder page = new StringBuilder(HEAD.replace("TITLE", Text.escaped(title)));
-        page.append("<h1>")
-                .append(Text.escaped(heading))
-                .append("</h1>\n<p><code>")
-                .append(Text.escaped(command))
-                .append("</code></p>\n<div class=\"plots\">\n");
-        plots.forEach(plot -> page.append(plot.svg()));
-        return page.append("</div>\n").toString();
+        return heading(title, heading, command) + grid(plots);
+    }
+
+    private static String heading(String title, String heading, String command) {
+        return HEAD.replace("TITLE", Text.escaped(title)) + "<h1>" + Text.escaped(heading) + "</h1>\n<p><code>"
+                + Text.escaped(command) + "</code></p>\n";
+    }
+
+    private static String grid(List<Plot> plots) {
+        return plots.stream().map(Plot::svg).collect(Collectors.joining("", "<div class=\"plots\">\n", "</div>\n"));
     }
 }

@@ -1,0 +1,26 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.cluster.Build;
+import dev.banyan.bench.chaos.cluster.Testbed;
+import dev.banyan.bench.chaos.history.FaultKind;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Everything that the process of a run is told.
+ *
+ * @param unavailable the faults that the machine cannot provide, with the reasons
+ * @param build the build with which the nodes start
+ * @param upgrade the build to which they are upgraded during the run; null if they are not
+ * @param keep whether the directory remains after the run
+ * @param commandLine for the HTML report
+ */
+record Assignment(
+        ChaosOptions options,
+        Testbed testbed,
+        Map<FaultKind, String> unavailable,
+        Build build,
+        @Nullable Build upgrade,
+        String directory,
+        boolean keep,
+        String commandLine) {}

@@ -1,0 +1,120 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.cluster.AdminClient;
+import dev.banyan.bench.chaos.cluster.Build;
+import dev.banyan.bench.chaos.cluster.Testbed;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.fleet.RunDirectory;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.PartFleet;
+import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.live.Wire;
+import dev.banyan.bench.live.node.Installation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Prepares the machine for a run, follows the run's process, and removes everything afterwards. */
+public final class ChaosBench {
+    private static final Duration POLL = Duration.ofSeconds(1);
+    private static final Duration ANSWER_TIMEOUT = Duration.ofMinutes(5);
+
+    /**
+     * Where the builds and the files of a run are.
+     *
+     * @param build the build under test; empty for this one
+     * @param upgradeFrom the build with which the nodes start, if they are to be upgraded
+     * @param directory where the run creates its working directory
+     * @param keep whether the working directory remains after the run
+     */
+    public record Places(Optional<Path> build, Optional<Path> upgradeFrom, Path directory, boolean keep) {}
+
+    /** The report, and an HTML page with its timeline. */
+    public record Outcome(ChaosReport report, String page) {}
+
+    private final ChaosOptions options;
+    private final Places places;
+    private final Watcher watcher;
+
+    /** Creates a benchmark that can run once. */
+    public ChaosBench(ChaosOptions options, Places places, Watcher watcher) {
+        this.options = options;
+        this.places = places;
+        this.watcher = watcher;
+    }
+
+    /**
+     * Runs the nodes, and ends all their processes.
+     *
+     * @param commandLine for the HTML page
+     * @throws BenchException if the run cannot be set up; violations are in the report
+     */
+    public Outcome run(String commandLine) {
+        Build tested = probe(places.build());
+        Build first = places.upgradeFrom().isPresent() ? probe(places.upgradeFrom()) : tested;
+        try (Facilities facilities = new Facilities(options.nodes() + 1, options.faults());
+                RunDirectory directory =
+                        new RunDirectory(places.directory(), "chaos", places.keep(), facilities.namespaces());
+                PartFleet parts = new PartFleet(directory.root())) {
+            Testbed testbed = facilities.testbed(directory.directory("probe"));
+            facilities.unavailable().forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));
+            watcher.note("seed " + options.seed() + "; the logs are in " + directory.directory("logs")
+                    + (places.keep() ? "" : " until the run ends"));
+            PartProcess run = parts.startUntuned(
+                    "run",
+                    ChaosPart.class,
+                    List.of(PartFleet.COMPILE_QUICKLY, "-XX:+UseSerialGC", "-Xmx2g", AdminClient.JVM_OPTION),
+                    facilities.runner());
+            directory.usedBy(List.of(run.pid()));
+            run.await(
+                    ChaosPart.START,
+                    new Assignment(
+                            options,
+                            testbed,
+                            facilities.unavailable(),
+                            first,
+                            places.upgradeFrom().isPresent() ? tested : null,
+                            directory.root().toString(),
+                            places.keep(),
+                            commandLine),
+                    ANSWER_TIMEOUT);
+            return follow(run, directory);
+        }
+    }
+
+    private Outcome follow(PartProcess run, RunDirectory directory) {
+        while (true) {
+            ChaosPart.Status status = Wire.as(
+                    run.await(ChaosPart.STATUS, Wire.object(), ANSWER_TIMEOUT).details(), ChaosPart.Status.class);
+            List<Long> pids = new ArrayList<>(status.pids());
+            pids.add(run.pid());
+            directory.usedBy(pids);
+            Outcome outcome = status.outcome();
+            if (outcome != null) {
+                return outcome;
+            }
+            ChaosRun.Progress progress = status.progress();
+            watcher.doing(progress.done(), progress.total(), progress.what());
+            Pause.of(POLL);
+        }
+    }
+
+    private static Build probe(Optional<Path> directory) {
+        try {
+            Installation installation = directory.isPresent() ? Installation.in(directory.get()) : Installation.present();
+            Build build = Build.probe(installation.banyan());
+            if (!build.features().contains(Feature.JOIN)) {
+                throw new BenchException("the build in " + directory.map(Path::toString).orElse("this installation")
+                        + " has no 'banyan join', with which the nodes are set up; use a later build");
+            }
+            return build;
+        } catch (IOException e) {
+            throw new BenchException("cannot run the launcher: " + e, e);
+        }
+    }
+}

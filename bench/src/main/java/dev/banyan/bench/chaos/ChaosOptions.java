@@ -1,0 +1,36 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.live.Bounds;
+import java.time.Duration;
+import java.util.Set;
+
+/**
+ * What to run.
+ *
+ * @param steady the number of nodes that are never restarted, and whose resources are recorded
+ * @param seconds for how long faults are injected
+ * @param settleSeconds how long the nodes may take to converge
+ * @param faults the kinds to inject
+ */
+public record ChaosOptions(long seed, int nodes, int steady, long seconds, long settleSeconds, Set<FaultKind> faults) {
+    private static final int NODES_MIN = 4;
+    private static final int NODES_MAX = 32;
+    /** In a shorter time, not every workload can make progress. */
+    private static final Duration DURATION_MIN = Duration.ofSeconds(30);
+    /** The history is held in memory. */
+    private static final Duration DURATION_MAX = Duration.ofHours(6);
+
+    /** @throws IllegalArgumentException if an option is out of range */
+    public ChaosOptions {
+        Bounds.requireBetween("--nodes", NODES_MIN, NODES_MAX, nodes);
+        Bounds.requireBetween("--steady", 0, nodes - 1, steady);
+        Bounds.requireBetween("--duration, in seconds,", DURATION_MIN.toSeconds(), DURATION_MAX.toSeconds(), seconds);
+        Bounds.requireBetween("--settle, in seconds,", 1, DURATION_MAX.toSeconds(), settleSeconds);
+        faults = Set.copyOf(faults);
+    }
+
+    public Duration duration() {
+        return Duration.ofSeconds(seconds);
+    }
+}

@@ -1,0 +1,113 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.check.Verdict;
+import dev.banyan.bench.chaos.check.Violation;
+import dev.banyan.bench.fleet.LogSummary;
+import dev.banyan.server.cli.text.Columns;
+import dev.banyan.server.cli.text.Format;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The result of a run.
+ *
+ * @param seconds for how long faults were injected
+ * @param operations the number of commands and requests of all workloads
+ * @param violations for each violated promise, up to three examples; {@code promises} has their numbers
+ * @param convergedSeconds how long after the faults the nodes had converged; null if they did not
+ * @param directory where the logs and the history were kept; null if they were not
+ */
+public record ChaosReport(
+        long seed,
+        int nodes,
+        long seconds,
+        long operations,
+        List<Violation> violations,
+        List<Verdict.Tally> promises,
+        List<Workload> workloads,
+        List<Fault> faults,
+        List<Usage> usage,
+        @Nullable Double convergedSeconds,
+        LogSummary logs,
+        @Nullable String directory) {
+    /** The operations of one feature. Latencies are those of the successful ones. */
+    public record Workload(String name, long operations, long succeeded, long medianMillis, long maxMillis) {}
+
+    /**
+     * One kind of fault.
+     *
+     * @param notRun why it was never injected; null if it was
+     */
+    public record Fault(String name, long count, @Nullable String notRun) {}
+
+    /** The median use of a resource by a steady node, in each sixth of the run. */
+    public record Usage(String node, String resource, List<Long> medians) {}
+
+    /** Returns the report as text. */
+    public List<String> lines() {
+        List<String> lines = new ArrayList<>();
+        lines.add("seed " + seed + ": " + nodes + " nodes, " + seconds + " s of faults, "
+                + Format.count(operations, "operation", "operations"));
+        lines.add("");
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("workload", "operations", "succeeded", "median", "slowest"));
+        workloads.forEach(each -> rows.add(List.of(
+                each.name(),
+                Long.toString(each.operations()),
+                Long.toString(each.succeeded()),
+                Format.seconds(each.medianMillis() / 1e3),
+                Format.seconds(each.maxMillis() / 1e3))));
+        lines.addAll(Columns.lines(Columns.figures(rows.get(0).size()), rows));
+        lines.add("");
+        lines.add(faults.stream()
+                .filter(fault -> fault.notRun() == null)
+                .map(fault -> fault.count() + " " + fault.name())
+                .collect(Collectors.collectingAndThen(
+                        Collectors.joining(", "), list -> "faults: " + (list.isEmpty() ? "none" : list))));
+        faults.stream()
+                .filter(fault -> fault.notRun() != null)
+                .forEach(fault -> lines.add("not run: " + fault.name() + ": " + fault.notRun()));
+        usage.forEach(each -> lines.add(each.node() + " " + each.resource() + " by sixth of the run: " + each.medians()));
+        lines.add(convergedSeconds == null
+                ? "the nodes did not converge"
+                : "converged " + Format.seconds(convergedSeconds) + " after the faults");
+        lines.add("logs: " + Format.count(logs.warnings(), "warning", "warnings") + ", "
+                + Format.count(logs.errors(), "error", "errors"));
+        if (directory != null) {
+            lines.add("kept " + directory);
+        }
+        violations.forEach(violation -> describe(violation, lines));
+        lines.add("");
+        lines.add(verdict());
+        return lines;
+    }
+
+    private static void describe(Violation violation, List<String> lines) {
+        lines.add("");
+        lines.add("VIOLATION of " + violation.promise() + " (" + violation.promise().text() + ")");
+        lines.add(violation.summary());
+        violation
+                .history()
+                .forEach(step -> lines.add(String.format(
+                        Locale.ROOT, "  %7.1f to %7.1f s  %-8s %s", step.start(), step.end(), step.node(), step.text())));
+    }
+
+    /** Returns one line that says whether the promises held. */
+    public String verdict() {
+        if (!violations.isEmpty()) {
+            return promises.stream()
+                    .filter(promise -> promise.violations() > 0)
+                    .map(promise -> promise.id() + " (" + promise.violations() + " of " + promise.checks() + " checks)")
+                    .collect(Collectors.joining(", ", "violated: ", ""));
+        }
+        List<String> untested = promises.stream()
+                .filter(promise -> promise.checks() == 0)
+                .map(promise -> promise.id().toString())
+                .toList();
+        return "no violation in " + promises.stream().mapToLong(Verdict.Tally::checks).sum() + " checks"
+                + (untested.isEmpty() ? "" : "; this run did not test " + String.join(", ", untested));
+    }
+}

@@ -1,0 +1,247 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.ChaosBench.Outcome;
+import dev.banyan.bench.chaos.check.Checker;
+import dev.banyan.bench.chaos.check.Verdict;
+import dev.banyan.bench.chaos.cluster.Build;
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Parallel;
+import dev.banyan.bench.chaos.cluster.Period;
+import dev.banyan.bench.chaos.fault.FaultInjector;
+import dev.banyan.bench.chaos.fault.FaultPlan;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.chaos.history.Recorder;
+import dev.banyan.bench.chaos.workload.Workloads;
+import dev.banyan.bench.fleet.LogSummary;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Pause;
+import java.io.BufferedWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/** The phases of a run: set-up, faults under load, convergence, last operations, and the verdict. */
+final class ChaosRun {
+    private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);
+    private static final Duration TICK = Duration.ofSeconds(1);
+
+    /** How long the workloads continue after the faults while one has yet to succeed, as on a busy machine. */
+    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(3);
+
+    /** What a run is doing. */
+    record Progress(int done, int total, String what) {}
+
+    private final Assignment assignment;
+    private final ChaosOptions options;
+    private final Path directory;
+    private final Recorder recorder = new Recorder();
+    private final Instant launch = Instant.now();
+    private final Period load = new Period();
+    private final Period faults = new Period();
+    private final Cluster cluster;
+    private final Workloads workloads;
+    private volatile Progress progress;
+
+    ChaosRun(Assignment assignment) throws IOException {
+        this.assignment = assignment;
+        options = assignment.options();
+        directory = Path.of(assignment.directory());
+        cluster = new Cluster(assignment.testbed(), assignment.build(), directory, recorder);
+        workloads = new Workloads(cluster, recorder, load, options.seed());
+        progress = new Progress(0, (int) options.seconds(), "setting up the nodes");
+    }
+
+    /** May be called by any thread. */
+    Progress progress() {
+        return progress;
+    }
+
+    /** Returns the processes of the nodes. May be called by any thread. */
+    List<Long> pids() {
+        return cluster.withGuest().stream().flatMap(node -> node.pid().stream()).toList();
+    }
+
+    /** @throws BenchException if the run itself fails; failures of the nodes are in the report */
+    Outcome run() throws IOException {
+        try {
+            setUp();
+            injectFaults();
+            recorder.add("", new Incident.Healed());
+            long healedAt = recorder.now();
+            Verdict verdict = converge();
+            Optional<Double> converged =
+                    verdict.pending() ? Optional.empty() : Optional.of((recorder.now() - healedAt) / 1e3);
+            if (!verdict.pending()) {
+                show("performing the last operations");
+                workloads.finish();
+                verdict = converge();
+            }
+            return outcome(verdict, converged);
+        } finally {
+            writeHistory();
+        }
+    }
+
+    private void setUp() throws IOException {
+        cluster.setUp();
+        long deadline = recorder.now() + FORM_TIMEOUT.toMillis();
+        for (Optional<String> problem = workloads.unformed(); problem.isPresent(); problem = workloads.unformed()) {
+            if (recorder.now() > deadline) {
+                throw new BenchException("the nodes formed no cluster, even without faults; " + problem.get());
+            }
+            Pause.of(TICK);
+        }
+        List<Node> steady = FaultPlan.steadyNodes(options.nodes(), options.steady()).stream()
+                .map(cluster.nodes()::get)
+                .toList();
+        // The manual asks for an unchanged selector while the group has nodes of an earlier release.
+        workloads.start(assignment.upgrade() == null ? Cluster.STAGES : List.of(Cluster.ALL), steady);
+    }
+
+    private void injectFaults() {
+        Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
+        kinds.retainAll(options.faults());
+        kinds.removeAll(assignment.unavailable().keySet());
+        FaultInjector injector = new FaultInjector(cluster, recorder, faults, kinds.contains(FaultKind.POWER_LOSS));
+        List<CompletableFuture<Void>> tasks = new ArrayList<>();
+        FaultPlan.of(options.seed(), options.nodes(), options.steady(), options.duration(), kinds)
+                .forEach(sequence -> tasks.add(Parallel.start("faults", () -> injector.run(sequence))));
+        Build upgrade = assignment.upgrade();
+        if (upgrade != null) {
+            tasks.add(Parallel.start("upgrade", () -> upgrade(upgrade)));
+        }
+        long start = recorder.now();
+        for (long seconds = 0; seconds < options.seconds(); seconds = (recorder.now() - start) / 1000) {
+            progress = new Progress((int) seconds, progress.total(), "injecting faults");
+            tick(tasks);
+        }
+        progress = new Progress(progress.total(), progress.total(), "ending the faults");
+        faults.end();
+        Parallel.join(tasks);
+        long deadline = recorder.now() + PROGRESS_TIMEOUT.toMillis();
+        while (!allProgressed() && recorder.now() < deadline) {
+            tick(tasks);
+        }
+        load.end();
+        workloads.awaitSteps();
+        restartExited();
+    }
+
+    private void tick(List<CompletableFuture<Void>> tasks) {
+        Parallel.join(tasks.stream().filter(CompletableFuture::isDone).toList());
+        workloads.requireRunning();
+        restartExited();
+        Pause.of(TICK);
+    }
+
+    private boolean allProgressed() {
+        Set<Feature> waiting = EnumSet.copyOf(cluster.features());
+        history().all(Operation.class, event -> event.fact().result().succeeded())
+                .forEach(event -> waiting.remove(event.fact().feature()));
+        return waiting.isEmpty();
+    }
+
+    /** Does what a service manager would. The node's exit is a violation nevertheless. */
+    private void restartExited() {
+        for (Node node : cluster.nodes()) {
+            if (node.control().tryLock()) {
+                try {
+                    node.start();
+                } finally {
+                    node.control().unlock();
+                }
+            }
+        }
+    }
+
+    /** Upgrades one node after the other, in the middle half of the run if the machine is fast enough. */
+    private void upgrade(Build next) {
+        faults.continuesAfter(options.duration().dividedBy(4));
+        for (Node node : cluster.nodes()) {
+            long due = recorder.now() + options.duration().toMillis() / 2 / options.nodes();
+            node.control().lock();
+            try {
+                node.upgrade(next);
+            } finally {
+                node.control().unlock();
+            }
+            cluster.enrolWith(next);
+            faults.continuesAfter(Duration.ofMillis(due - recorder.now()));
+        }
+    }
+
+    private Verdict converge() throws IOException {
+        show("waiting for the nodes to converge");
+        long deadline = recorder.now() + options.settleSeconds() * 1000;
+        while (true) {
+            workloads.observe();
+            workloads.requireRunning();
+            restartExited();
+            Pause.of(TICK);
+            long start = recorder.now();
+            Verdict verdict = Checker.check(history(), cluster.features());
+            if (!verdict.pending() || recorder.now() > deadline) {
+                return verdict;
+            }
+            // The nodes need the processors more than the checker does.
+            Pause.of(TICK.plusMillis(2 * (recorder.now() - start)));
+        }
+    }
+
+    private void show(String what) {
+        progress = new Progress(progress.done(), progress.total(), what);
+    }
+
+    private History history() {
+        return new History(cluster.nodes().stream().map(Node::name).toList(), recorder.events());
+    }
+
+    private Outcome outcome(Verdict verdict, Optional<Double> converged) {
+        History history = history();
+        ChaosReport report = new ChaosReport(
+                options.seed(),
+                options.nodes(),
+                options.seconds(),
+                history.all(Operation.class).size(),
+                verdict.violations(),
+                verdict.promises(),
+                Figures.workloads(history, cluster.features()),
+                Figures.faults(history, options.faults(), assignment.unavailable()),
+                Figures.usage(history),
+                converged.orElse(null),
+                LogSummary.of(directory.resolve("logs")),
+                assignment.keep() ? directory.toString() : null);
+        return new Outcome(report, Timeline.page(history, report, assignment.commandLine()));
+    }
+
+    /** Writes one line for each event, with the wall-clock time of its end for comparison with the nodes' logs. */
+    private void writeHistory() throws IOException {
+        try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("history.txt"))) {
+            for (Event<?> event : recorder.events()) {
+                out.write(String.format(
+                        Locale.ROOT,
+                        "%tT.%<tL %.3f %.3f %s %s%n",
+                        launch.plusMillis(event.end()).toEpochMilli(),
+                        event.start() / 1e3,
+                        event.end() / 1e3,
+                        event.node().isEmpty() ? "-" : event.node(),
+                        event.fact().text()));
+            }
+        }
+    }
+}

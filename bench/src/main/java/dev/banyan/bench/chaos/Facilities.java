@@ -1,0 +1,172 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.cluster.Disk;
+import dev.banyan.bench.chaos.cluster.Firewall;
+import dev.banyan.bench.chaos.cluster.Host;
+import dev.banyan.bench.chaos.cluster.Testbed;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.distribute.HostNetwork;
+import dev.banyan.bench.fleet.Ports;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Programs;
+import dev.banyan.bench.live.Shell;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Finds out which faults this machine can provide, and holds the network or the ports of a run. Not thread-safe. */
+final class Facilities implements AutoCloseable {
+    private static final Set<FaultKind> OF_DISKS = EnumSet.of(FaultKind.POWER_LOSS, FaultKind.DISK_FULL);
+
+    /** Disks and clocks use the mount namespace that comes with the network. */
+    private static final Set<FaultKind> ISOLATED = EnumSet.of(
+            FaultKind.PARTITION,
+            FaultKind.ONE_WAY,
+            FaultKind.PACKET_LOSS,
+            FaultKind.POWER_LOSS,
+            FaultKind.DISK_FULL,
+            FaultKind.CLOCK_JUMP);
+
+    private static final int LINK_PORT = 7360;
+    private static final int ADMIN_PORT = 7370;
+    private static final int MIRROR_PORT = 5000;
+    private static final int CONTROL_PORT_OFFSET = 10;
+
+    private static final String CLOCK_LIBRARY = "faketime/libfaketimeMT.so.1";
+
+    /** Mounts a small file system in a private mount namespace, and cuts its power. */
+    private static final String DISK_PROBE = "cd \"$1\" && mkfs.ext4 -q image 8m && mkdir disk"
+            + " && mount -o loop image disk && xfs_io -x -c shutdown disk && umount disk";
+
+    private final Set<FaultKind> wanted;
+    private final Map<FaultKind, String> unavailable = new EnumMap<>(FaultKind.class);
+    private final Ports ports = new Ports();
+    private final List<Host> hosts = new ArrayList<>();
+    private Optional<HostNetwork> network = Optional.empty();
+    private String clientAddress = "127.0.0.1";
+
+    /** Creates the hosts: in namespaces if a fault needs them and the machine allows it, and otherwise on loopback. */
+    Facilities(int count, Set<FaultKind> wanted) {
+        this.wanted = wanted;
+        if (ISOLATED.stream().anyMatch(wanted::contains)) {
+            try {
+                isolate(count);
+            } catch (BenchException e) {
+                lack(ISOLATED, String.valueOf(e.getMessage()));
+                network.ifPresent(HostNetwork::close);
+                network = Optional.empty();
+                hosts.clear();
+            }
+        }
+        while (hosts.size() < count) {
+            hosts.add(new Host(List.of(), clientAddress, linkPort(), ports.take(), ports.take()));
+        }
+    }
+
+    private void isolate(int count) {
+        requirePrograms(List.of("ip", "nsenter", "nft"));
+        HostNetwork created = new HostNetwork(count);
+        network = Optional.of(created);
+        String address = created.addressSwitch();
+        for (int i = 0; i < count; i++) {
+            Host host = new Host(created.enter(i), created.address(i), LINK_PORT, ADMIN_PORT, MIRROR_PORT);
+            Firewall.install(host, address);
+            hosts.add(host);
+        }
+        clientAddress = address;
+    }
+
+    /** Returns a port whose control port is reserved too. */
+    private int linkPort() {
+        Set<Integer> taken = new HashSet<>();
+        int port;
+        do {
+            port = ports.take();
+            taken.add(port);
+        } while (!taken.contains(port - CONTROL_PORT_OFFSET));
+        return port;
+    }
+
+    /** Returns the names of the network namespaces. */
+    List<String> namespaces() {
+        return network.map(HostNetwork::namespaces).orElse(List.of());
+    }
+
+    /** Returns the words in front of a command that is to reach all hosts. */
+    List<String> runner() {
+        return network.map(HostNetwork::onSwitch).orElse(List.of());
+    }
+
+    /**
+     * Probes the disks and clocks.
+     *
+     * @param scratch an empty directory on the file system of the run
+     */
+    Testbed testbed(Path scratch) {
+        boolean disks = network.isPresent() && OF_DISKS.stream().anyMatch(wanted::contains) && hasDisks(scratch);
+        Optional<String> clock =
+                network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP) ? clockLibrary() : Optional.empty();
+        return new Testbed(List.copyOf(hosts), clientAddress, network.isPresent(), disks, clock.orElse(null));
+    }
+
+    /** Returns the wanted faults that the machine cannot provide, with the reasons. Call {@link #testbed} first. */
+    Map<FaultKind, String> unavailable() {
+        return new EnumMap<>(unavailable);
+    }
+
+    private boolean hasDisks(Path scratch) {
+        try {
+            requirePrograms(Disk.PROGRAMS);
+            Shell.run("unshare", "--mount", "sh", "-c", DISK_PROBE, "sh", scratch.toString());
+            return true;
+        } catch (BenchException e) {
+            lack(OF_DISKS, "requires loop devices and ext4: " + e.getMessage());
+            return false;
+        }
+    }
+
+    private Optional<String> clockLibrary() {
+        Optional<String> library = Optional.empty();
+        try (Stream<Path> multiarch = Files.list(Path.of("/usr/lib"))) {
+            library = Stream.concat(Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib").map(Path::of), multiarch)
+                    .map(directory -> directory.resolve(CLOCK_LIBRARY))
+                    .filter(Files::isRegularFile)
+                    .map(Path::toString)
+                    .findFirst();
+        } catch (IOException e) {
+            lack(Set.of(FaultKind.CLOCK_JUMP), "cannot look for libfaketime: " + e);
+        }
+        if (library.isEmpty()) {
+            lack(Set.of(FaultKind.CLOCK_JUMP), "libfaketime is not installed");
+        }
+        return library;
+    }
+
+    private static void requirePrograms(List<String> programs) {
+        List<String> missing =
+                programs.stream().filter(name -> Programs.find(name).isEmpty()).toList();
+        if (!missing.isEmpty()) {
+            throw new BenchException("not installed: " + String.join(", ", missing));
+        }
+    }
+
+    private void lack(Set<FaultKind> kinds, String reason) {
+        kinds.stream().filter(wanted::contains).forEach(kind -> unavailable.putIfAbsent(kind, reason));
+    }
+
+    @Override
+    public void close() {
+        try (ports) {
+            network.ifPresent(HostNetwork::close);
+        }
+    }
+}

@@ -1,0 +1,83 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Operation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Summarizes a history for the report. */
+final class Figures {
+    private static final int USAGE_PARTS = 6;
+
+    private Figures() {}
+
+    /** Returns whether the length of an operation is a latency. A publisher pauses between its messages. */
+    static boolean hasLatency(Event<Operation> event) {
+        return event.fact().result().succeeded()
+                && !(event.fact() instanceof Operation.Published batch && batch.count() > 1);
+    }
+
+    static List<ChaosReport.Workload> workloads(History history, Set<Feature> features) {
+        List<ChaosReport.Workload> workloads = new ArrayList<>();
+        for (Feature feature : features.stream().sorted().toList()) {
+            List<Event<Operation>> all = history.all(Operation.class, event -> event.fact().feature() == feature);
+            List<Long> millis = all.stream()
+                    .filter(Figures::hasLatency)
+                    .map(event -> event.end() - event.start())
+                    .toList();
+            workloads.add(new ChaosReport.Workload(
+                    feature.toString(),
+                    all.size(),
+                    all.stream().filter(event -> event.fact().result().succeeded()).count(),
+                    median(millis),
+                    millis.stream().mapToLong(Long::longValue).max().orElse(0)));
+        }
+        return workloads;
+    }
+
+    /** @param unavailable the kinds that the machine cannot provide, with the reasons */
+    static List<ChaosReport.Fault> faults(History history, Set<FaultKind> wanted, Map<FaultKind, String> unavailable) {
+        List<ChaosReport.Fault> faults = new ArrayList<>();
+        for (FaultKind kind : wanted.stream().sorted().toList()) {
+            int count = history.all(Incident.Fault.class, fault -> fault.fact().kind() == kind).size();
+            faults.add(new ChaosReport.Fault(
+                    kind.toString(), count, count > 0 ? null : unavailable.getOrDefault(kind, "the run was too short")));
+        }
+        return faults;
+    }
+
+    static List<ChaosReport.Usage> usage(History history) {
+        List<ChaosReport.Usage> usage = new ArrayList<>();
+        history.byNode(Observation.Usage.class).forEach((node, samples) -> {
+            for (Observation.Resource resource : Observation.Resource.values()) {
+                List<Long> amounts = samples.stream()
+                        .flatMap(sample -> Stream.ofNullable(sample.fact().amounts().get(resource)))
+                        .toList();
+                if (amounts.size() >= USAGE_PARTS) {
+                    usage.add(new ChaosReport.Usage(
+                            node,
+                            resource.name().toLowerCase(Locale.ROOT).replace('_', '-'),
+                            IntStream.range(0, USAGE_PARTS)
+                                    .mapToObj(part -> median(amounts.subList(
+                                            part * amounts.size() / USAGE_PARTS, (part + 1) * amounts.size() / USAGE_PARTS)))
+                                    .toList()));
+                }
+            }
+        });
+        return usage;
+    }
+
+    private static long median(List<Long> values) {
+        return values.stream().sorted().skip(values.size() / 2).findFirst().orElse(0L);
+    }
+}

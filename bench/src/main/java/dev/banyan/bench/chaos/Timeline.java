@@ -1,0 +1,115 @@
+package dev.banyan.bench.chaos;
+
+import dev.banyan.bench.chaos.check.Violation;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.simulate.SimulationRun.Point;
+import dev.banyan.bench.simulate.report.Lanes;
+import dev.banyan.bench.simulate.report.Plot;
+import dev.banyan.bench.simulate.report.PlotPage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Draws the faults, operations and latencies of a run. */
+final class Timeline {
+    private static final Plot.Axis TIME = new Plot.Axis("time since the launch (s)", false);
+    /** Bounds the size of the page for long runs. */
+    private static final int MARKS_PER_LANE_MAX = 600;
+
+    private static final List<List<Feature>> LATENCY_PLOTS = List.of(
+            List.of(Feature.SEND, Feature.PATCH, Feature.DOWNLOAD),
+            List.of(Feature.DEPLOY, Feature.ROLLBACK, Feature.IMAGE),
+            List.of(Feature.TOPIC, Feature.DURABLE_TOPIC),
+            List.of(Feature.STATE, Feature.QUERY));
+
+    private Timeline() {}
+
+    /** Returns an HTML page with the timeline, the plots and the text report. */
+    static String page(History history, ChaosReport report, String command) {
+        Lanes lanes = new Lanes("Faults and operations", TIME.label(), List.of("succeeded", "failed", "fault", "violation"));
+        for (String node : history.nodes()) {
+            history.all(Incident.Fault.class, fault -> fault.fact().nodes().contains(node))
+                    .forEach(fault -> add(lanes, node, 2, fault));
+        }
+        for (Feature feature : Feature.values()) {
+            List<Event<Operation>> operations = operations(history, feature);
+            for (boolean succeeded : List.of(true, false)) {
+                thinned(operations.stream()
+                                .filter(event -> event.fact().result().succeeded() == succeeded)
+                                .toList())
+                        .forEach(event -> add(lanes, feature.toString(), succeeded ? 0 : 1, event));
+            }
+        }
+        for (Violation violation : report.violations()) {
+            violation.history().stream()
+                    .filter(step -> !step.node().isEmpty())
+                    .forEach(step -> lanes.add(
+                            "violations", 3, step.start(), step.end(), violation.promise() + ": " + step.text()));
+        }
+        List<Plot> plots = new ArrayList<>();
+        LATENCY_PLOTS.forEach(features -> plots.add(latency(history, features)));
+        for (Observation.Resource resource : Observation.Resource.values()) {
+            plots.add(usage(history, resource));
+        }
+        return PlotPage.of("Banyan chaos", command, lanes, plots, report.lines());
+    }
+
+    private static void add(Lanes lanes, String lane, int colour, Event<?> event) {
+        lanes.add(lane, colour, event.start() / 1e3, event.end() / 1e3, (event.node() + " " + event.fact().text()).strip());
+    }
+
+    private static List<Event<Operation>> operations(History history, Feature feature) {
+        return history.all(Operation.class, event -> event.fact().feature() == feature);
+    }
+
+    private static <T> List<T> thinned(List<T> items) {
+        int step = 1 + items.size() / MARKS_PER_LANE_MAX;
+        return IntStream.range(0, items.size())
+                .filter(i -> i % step == 0)
+                .mapToObj(items::get)
+                .toList();
+    }
+
+    /** Plots the slowest operation of each interval. */
+    private static Plot latency(History history, List<Feature> features) {
+        Plot plot = new Plot("Latency", TIME, new Plot.Axis("slowest successful operation (s)", false));
+        long interval = 1_000 + history.healedAt() / (MARKS_PER_LANE_MAX / 4);
+        for (Feature feature : features) {
+            Map<Long, Long> slowest = new TreeMap<>();
+            operations(history, feature).stream()
+                    .filter(Figures::hasLatency)
+                    .forEach(event -> slowest.merge(event.start() / interval, event.end() - event.start(), Math::max));
+            plot.curve(
+                    feature.toString(),
+                    slowest.entrySet().stream()
+                            .map(entry -> new Point(entry.getKey() * interval / 1e3, entry.getValue() / 1e3))
+                            .toList());
+        }
+        return plot;
+    }
+
+    private static Plot usage(History history, Observation.Resource resource) {
+        boolean bytes = resource.name().endsWith("_BYTES");
+        String title = resource.name().replace("_BYTES", "").toLowerCase(Locale.ROOT);
+        Plot plot = new Plot("Steady nodes: " + title, TIME, new Plot.Axis(bytes ? "MB" : "count", false));
+        history.byNode(Observation.Usage.class).entrySet().stream()
+                .limit(Plot.CURVES_MAX)
+                .forEach(node -> plot.curve(
+                        node.getKey(),
+                        node.getValue().stream()
+                                .filter(sample -> sample.fact().amounts().containsKey(resource))
+                                .map(sample -> new Point(
+                                        sample.start() / 1e3,
+                                        sample.fact().amounts().getOrDefault(resource, 0L) / (bytes ? 1e6 : 1)))
+                                .toList()));
+        return plot;
+    }
+}

@@ -1,0 +1,130 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation.Read;
+import dev.banyan.bench.chaos.history.Observation.View;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.chaos.history.Operation.Asked;
+import dev.banyan.bench.chaos.history.Operation.Deployed;
+import dev.banyan.bench.chaos.history.Operation.Downloaded;
+import dev.banyan.bench.chaos.history.Operation.Revoked;
+import dev.banyan.bench.chaos.history.Operation.Write;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** Checks membership and progress: M1 to M3, and L1. */
+final class ClusterChecks {
+    private final History history;
+    private final Findings findings;
+
+    ClusterChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+    }
+
+    void run(Set<Feature> features) {
+        for (Event<Incident.Stopped> stop : history.all(Incident.Stopped.class)) {
+            findings.always(
+                    Promise.M2,
+                    stop.fact().cause() != Incident.Cause.UNEXPECTED || wasRevoked(stop),
+                    () -> stop.node() + " stopped unexpectedly",
+                    stop);
+        }
+        List<Event<View>> views = history.nodes().stream()
+                .flatMap(node -> history.last(View.class, view -> view.node().equals(node)).stream())
+                .toList();
+        findings.eventually(
+                Promise.M1, views.size() == history.nodes().size(), () -> "not all nodes respond after the faults");
+        views.forEach(view -> oneTree(view, views.get(0)));
+        history.all(Revoked.class, revoke -> revoke.fact().result().succeeded())
+                .forEach(revoke -> enforced(revoke, views));
+        features.forEach(this::progress);
+        worksAgain();
+    }
+
+    private boolean wasRevoked(Event<?> stop) {
+        return history.last(Revoked.class, revoke -> revoke.fact().name().equals(stop.node()) && revoke.start() <= stop.end())
+                .isPresent();
+    }
+
+    private void oneTree(Event<View> event, Event<View> other) {
+        View view = event.fact();
+        findings.eventually(
+                Promise.M1,
+                view.problem().isEmpty()
+                        && view.root().equals(other.fact().root())
+                        && view.members().equals(new HashSet<>(history.nodes())),
+                () -> event.node() + " is not a healthy member of one tree with all nodes",
+                other,
+                event);
+    }
+
+    private void enforced(Event<Revoked> revoke, List<Event<View>> views) {
+        String name = revoke.fact().name();
+        for (Event<View> view : views) {
+            findings.eventually(
+                    Promise.M3,
+                    view.fact().revoked().contains(name),
+                    () -> view.node() + " does not know that " + name + " is revoked",
+                    revoke,
+                    view);
+        }
+        if (revoke.fact().everywhere()) {
+            WriteOrder order = new WriteOrder(history);
+            for (Event<Read> read : history.all(Read.class, event -> event.node().equals(name))) {
+                order.write(read.fact().name(), read.fact().copy().version())
+                        .ifPresent(write -> findings.always(
+                                Promise.M3,
+                                write.start() < revoke.end(),
+                                () -> name + " received a file that was sent after its revocation",
+                                revoke,
+                                write,
+                                read));
+            }
+        }
+    }
+
+    private void progress(Feature feature) {
+        List<Event<Operation>> operations =
+                history.all(Operation.class, event -> event.fact().feature() == feature);
+        long healedAt = history.healedAt();
+        Optional<Event<Operation>> last = operations.stream().reduce((a, b) -> b);
+        findings.always(
+                Promise.L1,
+                operations.stream()
+                        .anyMatch(event ->
+                                event.start() < healedAt && event.fact().result().succeeded()),
+                () -> "the workload " + feature + " made no progress in " + operations.size() + " attempts",
+                last.stream().toArray(Event<?>[]::new));
+    }
+
+    private static boolean hasOwnCheck(Operation operation) {
+        return operation instanceof Asked || (operation instanceof Downloaded download && download.stored());
+    }
+
+    /** The run starts its last operations only after convergence. */
+    private void worksAgain() {
+        long healedAt = history.healedAt();
+        for (Event<Operation> event :
+                history.all(Operation.class, each -> each.start() >= healedAt && !hasOwnCheck(each.fact()))) {
+            Operation operation = event.fact();
+            Set<String> reached = new HashSet<>(history.nodes());
+            if (operation instanceof Write write) {
+                reached.retainAll(write.confirmed());
+                reached.add(event.node());
+            } else if (operation instanceof Deployed deployed) {
+                reached.retainAll(deployed.current());
+            }
+            findings.always(
+                    Promise.L1,
+                    operation.result().succeeded() && reached.containsAll(history.nodes()),
+                    () -> "the workload " + operation.feature() + " does not work on all members after the faults",
+                    event);
+        }
+    }
+}

@@ -1,0 +1,162 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Observation.HookRan;
+import dev.banyan.bench.chaos.history.Observation.Read;
+import dev.banyan.bench.chaos.history.Observation.Rollout;
+import dev.banyan.bench.chaos.history.Observation.Target;
+import dev.banyan.bench.chaos.history.Operation.Deployed;
+import dev.banyan.bench.chaos.history.Operation.RolledBack;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Checks the one deployment of a run: D1 to D3, and X1 for {@code deploy}. */
+final class DeploymentChecks {
+    /** In the other states, a rollout waits for its driver or an operator. */
+    private static final Set<String> DRIVERLESS = Set.of("SUCCEEDED", "ROLLING_BACK", "ROLLED_BACK");
+
+    private static final Set<String> UNSETTLED = Set.of("STAGED", "ACTIVATING", "FETCHING", "BEHIND", "OFFLINE");
+
+    private final History history;
+    private final Findings findings;
+    private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
+    private final Map<String, Integer> versionsById = new HashMap<>();
+    private final Map<String, List<Event<Read>>> reads;
+    private final Map<String, List<Event<HookRan>>> hooks;
+
+    DeploymentChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+        history.all(Deployed.class).forEach(event -> deployments.put(event.fact().version(), event));
+        reads = history.byNode(Read.class);
+        hooks = history.byNode(HookRan.class);
+    }
+
+    void run() {
+        history.all(Deployed.class).stream()
+                .findFirst()
+                .ifPresent(first -> run(first.fact().name()));
+    }
+
+    private void run(String name) {
+        history.all(HookRan.class, hook -> hook.fact().name().equals(name))
+                .forEach(hook -> versionsById.putIfAbsent(hook.fact().digest(), hook.fact().version()));
+        history.nodes().forEach(node -> selected(name, node));
+        for (Event<Deployed> deploy : history.all(Deployed.class, event -> event.fact().result().succeeded())) {
+            Deployed fact = deploy.fact();
+            findings.always(
+                    Promise.X1,
+                    !fact.broken() && !fact.current().isEmpty(),
+                    () -> "deploy exited with 0, although no member runs v" + fact.version() + " successfully",
+                    deploy);
+            fact.current().forEach(member -> current(deploy, name, member, fact.version()));
+        }
+        for (Event<RolledBack> rollback : history.all(RolledBack.class, event -> event.fact().result().succeeded())) {
+            rollback.fact()
+                    .current()
+                    .forEach((member, id) -> current(rollback, name, member, versionsById.getOrDefault(id, Copy.UNKNOWN)));
+        }
+        converges(name);
+    }
+
+    private void selected(String name, String node) {
+        int previous = Copy.ABSENT;
+        for (Event<Read> read : reads(name, node).toList()) {
+            int version = read.fact().copy().version();
+            Event<Deployed> deploy = deployments.get(version);
+            if (deploy != null && version != previous) {
+                Event<?> cause = history.last(RolledBack.class, rollback -> rollback.overlaps(deploy.end(), read.end()))
+                        .<Event<?>>map(rollback -> rollback)
+                        .orElse(deploy);
+                findings.always(
+                        Promise.D1,
+                        deploy.fact().targets().contains(node),
+                        () -> node + " runs " + name + " v" + version + ", which was deployed only to "
+                                + deploy.fact().selector(),
+                        deploy,
+                        cause,
+                        read);
+            }
+            previous = version;
+        }
+    }
+
+    /** A concurrent command from the other side of a partition can replace the version at once. */
+    private void current(Event<?> command, String name, String member, int version) {
+        Optional<Event<Read>> before =
+                reads(name, member).filter(read -> read.end() < command.start()).reduce((a, b) -> b);
+        Optional<Event<Read>> after =
+                reads(name, member).filter(read -> read.start() >= command.end()).findFirst();
+        if (after.isEmpty()) {
+            return;
+        }
+        long from = before.map(Event::start).orElse(0L);
+        long to = after.get().end();
+        List<Event<HookRan>> runs = hooks.getOrDefault(member, List.of()).stream()
+                .filter(hook -> hook.fact().name().equals(name) && hook.fact().version() == version)
+                .toList();
+        boolean held = runs.stream().anyMatch(hook -> hook.overlaps(command.start(), to))
+                || reads(name, member)
+                        .anyMatch(read ->
+                                read.overlaps(from, to) && read.fact().copy().version() == version);
+        findings.always(
+                Promise.D2,
+                held && runs.stream().anyMatch(hook -> hook.start() <= to),
+                () -> member + " was reported as current, but " + (held ? "its hook has not run" : "has another version"),
+                command,
+                after.get());
+    }
+
+    private void converges(String name) {
+        long healedAt = history.healedAt();
+        List<Event<Rollout>> views = history.nodes().stream()
+                .flatMap(node -> history.last(Rollout.class, view -> view.node().equals(node) && view.start() >= healedAt).stream())
+                .toList();
+        if (views.isEmpty()) {
+            findings.eventually(
+                    Promise.D3,
+                    history.all(Deployed.class).stream()
+                            .noneMatch(deploy -> deploy.fact().result().succeeded()),
+                    () -> "no node knows the deployment " + name);
+            return;
+        }
+        Event<Rollout> first = views.get(0);
+        for (Event<Rollout> view : views) {
+            findings.eventually(
+                    Promise.D3,
+                    view.fact().generation().equals(first.fact().generation()),
+                    () -> view.node() + " and " + first.node() + " disagree about the deployment " + name,
+                    first,
+                    view);
+        }
+        if (DRIVERLESS.contains(first.fact().state())) {
+            first.fact().members().forEach((member, target) -> settled(first, member, target));
+        }
+    }
+
+    private void settled(Event<Rollout> view, String member, Target target) {
+        String name = view.fact().name();
+        Optional<Event<Read>> read = reads(name, member).reduce((a, b) -> b);
+        boolean truthful = !target.state().equals("CURRENT")
+                || (read.isPresent()
+                        && read.get().fact().copy().version()
+                                == versionsById.getOrDefault(target.versionId(), Copy.UNKNOWN));
+        findings.eventually(
+                Promise.D3,
+                !history.nodes().contains(member) || (truthful && !UNSETTLED.contains(target.state())),
+                () -> member + " has not reached the desired version of " + name + "; its state is " + target,
+                view,
+                read.isPresent() ? read.get() : view);
+    }
+
+    private Stream<Event<Read>> reads(String name, String node) {
+        return reads.getOrDefault(node, List.of()).stream()
+                .filter(read -> read.fact().name().equals(name));
+    }
+}

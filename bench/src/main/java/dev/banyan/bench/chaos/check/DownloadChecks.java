@@ -1,0 +1,53 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Operation.Downloaded;
+import dev.banyan.bench.chaos.history.Result;
+import java.util.stream.Stream;
+
+/** Checks downloads: G1, G2, and X1 for {@code get}. */
+final class DownloadChecks {
+    private final History history;
+    private final Findings findings;
+
+    DownloadChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+    }
+
+    void run() {
+        for (Event<Downloaded> event : history.all(Downloaded.class)) {
+            Downloaded download = event.fact();
+            if (download.result().succeeded()) {
+                findings.always(
+                        Promise.G1,
+                        download.output().equals(Copy.of(download.version())),
+                        () -> "a download on " + event.node() + " succeeded with " + download.output() + " instead of v"
+                                + download.version(),
+                        event);
+            } else if (download.result().code() != Result.UNKNOWN) {
+                findings.always(
+                        Promise.X1,
+                        download.output().equals(Copy.NONE),
+                        () -> "a download on " + event.node() + " failed, but left " + download.output(),
+                        event);
+            }
+            if (download.stored() && !mayHaveEvicted(event)) {
+                findings.always(
+                        Promise.G2,
+                        download.result().succeeded(),
+                        () -> event.node() + " has lost content that it had cached",
+                        event);
+            }
+        }
+    }
+
+    private boolean mayHaveEvicted(Event<Downloaded> download) {
+        return history.lostPower(download.node(), 0, download.end())
+                || Stream.of(FaultKind.CORRUPT, FaultKind.DISK_FULL)
+                        .anyMatch(kind -> history.had(kind, download.node(), 0, download.end()));
+    }
+}

@@ -1,0 +1,92 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Counts the checks of each promise, and keeps the violations with the shortest histories. Not thread-safe. */
+final class Findings {
+    /** One defect usually violates a promise many times. */
+    private static final int KEPT_PER_PROMISE = 3;
+
+    private static final int FAULTS_SHOWN_MAX = 12;
+
+    /** These faults also affect nodes that they do not name. */
+    private static final Set<FaultKind> SHARED = EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY);
+
+    private record Found(Promise promise, String summary, List<Event<?>> evidence) {
+        long from() {
+            return evidence.stream().mapToLong(Event::start).min().orElse(0);
+        }
+
+        long to() {
+            return evidence.stream().mapToLong(Event::end).max().orElse(0);
+        }
+    }
+
+    private final History history;
+    private final Map<Promise, Long> checks = new EnumMap<>(Promise.class);
+    private final List<Found> found = new ArrayList<>();
+    private boolean pending;
+
+    Findings(History history) {
+        this.history = history;
+    }
+
+    /** Checks a condition whose failure is final. */
+    void always(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
+        checks.merge(promise, 1L, Long::sum);
+        if (!holds) {
+            found.add(new Found(promise, summary.get(), List.of(evidence)));
+        }
+    }
+
+    /** Checks a condition that later events can still satisfy. */
+    void eventually(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
+        always(promise, holds, summary, evidence);
+        pending |= !holds;
+    }
+
+    Verdict verdict() {
+        List<Violation> violations = new ArrayList<>();
+        List<Verdict.Tally> tallies = new ArrayList<>();
+        for (Promise promise : Promise.values()) {
+            List<Found> own =
+                    found.stream().filter(each -> each.promise() == promise).toList();
+            tallies.add(new Verdict.Tally(promise, promise.text(), checks.getOrDefault(promise, 0L), own.size()));
+            own.stream()
+                    .sorted(Comparator.comparingLong(each -> each.to() - each.from()))
+                    .limit(KEPT_PER_PROMISE)
+                    .forEach(each -> violations.add(new Violation(promise, each.summary(), steps(each))));
+        }
+        return new Verdict(violations, tallies, pending);
+    }
+
+    private List<Violation.Step> steps(Found violation) {
+        Set<String> nodes = violation.evidence().stream().map(Event::node).collect(Collectors.toSet());
+        long from = violation.from();
+        long to = violation.to();
+        Stream<Event<Incident.Fault>> faults = history.all(Incident.Fault.class).stream()
+                .filter(fault -> fault.overlaps(from, to))
+                .filter(fault -> SHARED.contains(fault.fact().kind())
+                        || fault.fact().nodes().stream().anyMatch(nodes::contains))
+                .limit(FAULTS_SHOWN_MAX);
+        return Stream.<Event<?>>concat(violation.evidence().stream(), faults)
+                .distinct()
+                .sorted(Comparator.comparingLong(Event::start))
+                .map(event -> new Violation.Step(
+                        event.start() / 1e3, event.end() / 1e3, event.node(), event.fact().text()))
+                .toList();
+    }
+}

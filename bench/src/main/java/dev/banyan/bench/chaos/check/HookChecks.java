@@ -1,0 +1,76 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Observation.HookRan;
+import dev.banyan.bench.chaos.history.Observation.Read;
+import dev.banyan.bench.chaos.history.Operation.Write;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Checks the hook runs of sent files and directories: H1 and H2. */
+final class HookChecks {
+    private final History history;
+    private final Findings findings;
+    private final WriteOrder order;
+
+    HookChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+        order = new WriteOrder(history);
+    }
+
+    void run() {
+        Map<String, List<Event<HookRan>>> runs = history.byNode(HookRan.class);
+        Map<String, List<Event<Read>>> reads = history.byNode(Read.class);
+        for (String node : history.nodes()) {
+            Map<String, Event<HookRan>> lastRuns = inOrder(runs.getOrDefault(node, List.of()));
+            Map<String, Event<Read>> lastReads = new LinkedHashMap<>();
+            reads.getOrDefault(node, List.of())
+                    .forEach(read -> lastReads.put(read.fact().name(), read));
+            lastReads.forEach((name, read) -> ranFor(read, Optional.ofNullable(lastRuns.get(name))));
+        }
+    }
+
+    /** Returns the last run of each name. */
+    private Map<String, Event<HookRan>> inOrder(List<Event<HookRan>> runs) {
+        Map<String, Event<HookRan>> last = new HashMap<>();
+        for (Event<HookRan> run : runs) {
+            HookRan hook = run.fact();
+            Event<HookRan> before = last.put(hook.name(), run);
+            if (before != null && order.write(hook.name(), hook.version()).isPresent()) {
+                findings.always(
+                        Promise.H2,
+                        !order.precedes(
+                                hook.name(), hook.version(), before.fact().version()),
+                        () -> "the hook on " + run.node() + " ran for " + hook.name() + " v" + hook.version()
+                                + " after a later version",
+                        before,
+                        run);
+            }
+        }
+        return last;
+    }
+
+    private void ranFor(Event<Read> read, Optional<Event<HookRan>> lastRun) {
+        int version = read.fact().copy().version();
+        Optional<Event<Write>> write = order.write(read.fact().name(), version);
+        // A node that cannot record the run reports the hook as failed, and the operator sends again.
+        if (write.isEmpty()
+                || (!write.get().fact().result().succeeded()
+                        && history.had(
+                                FaultKind.DISK_FULL, read.node(), write.get().start(), read.end()))) {
+            return;
+        }
+        findings.eventually(
+                Promise.H1,
+                lastRun.isPresent() && lastRun.get().fact().version() == version,
+                () -> read.node() + " has " + read.fact().name() + " v" + version + ", but its hook has not run for it",
+                write.get(),
+                read);
+    }
+}

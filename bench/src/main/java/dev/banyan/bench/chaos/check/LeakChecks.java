@@ -1,0 +1,74 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Observation.Resource;
+import dev.banyan.bench.chaos.history.Observation.Usage;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Checks R1. The first third of the samples is ignored, because caches and bounded tables fill. The median of the last
+ * quarter of the others may exceed that of their first quarter by a tenth, or by a small fixed amount.
+ */
+final class LeakChecks {
+    /** Versions and offers are kept for 10 minutes, so a shorter run has not levelled off in its first third. */
+    private static final Duration SPAN_MIN = Duration.ofMinutes(45);
+
+    private static final long MIB = 1 << 20;
+    private static final int GROWTH_PERCENT_MAX = 10;
+
+    private final History history;
+    private final Findings findings;
+
+    LeakChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+    }
+
+    void run() {
+        history.byNode(Usage.class).forEach((node, samples) -> {
+            if (samples.get(samples.size() - 1).end() - samples.get(0).start() >= SPAN_MIN.toMillis()) {
+                for (Resource resource : Resource.values()) {
+                    level(node, resource, samples.subList(samples.size() / 3, samples.size()));
+                }
+            }
+        });
+    }
+
+    private void level(String node, Resource resource, List<Event<Usage>> all) {
+        List<Event<Usage>> samples = all.stream()
+                .filter(sample -> sample.fact().amounts().containsKey(resource))
+                .toList();
+        int quarter = samples.size() / 4;
+        if (quarter == 0) {
+            return;
+        }
+        long early = median(samples.subList(0, quarter), resource);
+        long late = median(samples.subList(samples.size() - quarter, samples.size()), resource);
+        findings.always(
+                Promise.R1,
+                late - early <= Math.max(noise(resource), early * GROWTH_PERCENT_MAX / 100),
+                () -> resource + " of " + node + " grew from " + early + " to " + late,
+                samples.get(0),
+                samples.get(samples.size() - 1));
+    }
+
+    private static long noise(Resource resource) {
+        return switch (resource) {
+            case HEAP_BYTES -> 2 * MIB;
+            case DIRECT_BYTES -> 4 * MIB;
+            case DISK_BYTES -> 16 * MIB;
+            case THREADS -> 4;
+            case DESCRIPTORS -> 10;
+        };
+    }
+
+    private static long median(List<Event<Usage>> samples, Resource resource) {
+        long[] amounts = samples.stream()
+                .mapToLong(sample -> sample.fact().amounts().getOrDefault(resource, 0L))
+                .sorted()
+                .toArray();
+        return amounts[amounts.length / 2];
+    }
+}

@@ -1,0 +1,92 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Observation.Delivered;
+import dev.banyan.bench.chaos.history.Observation.Gap;
+import dev.banyan.bench.chaos.history.Observation.Notified;
+import dev.banyan.bench.chaos.history.Observation.Opened;
+import dev.banyan.bench.chaos.history.Observation.Signal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** All that one subscription saw. */
+final class Subscriber {
+    /** Identifies a message by its content. */
+    record Message(long batch, int index) {}
+
+    private final Event<Opened> opened;
+    private final List<Event<Delivered>> deliveries = new ArrayList<>();
+    private final Set<Message> messages = new HashSet<>();
+    private final List<Gap> gaps = new ArrayList<>();
+    private final List<Event<Notified>> notices = new ArrayList<>();
+
+    private Subscriber(Event<Opened> opened) {
+        this.opened = opened;
+    }
+
+    /** Returns the subscriptions of a history. */
+    static List<Subscriber> of(History history) {
+        Map<Long, Subscriber> byId = new LinkedHashMap<>();
+        history.all(Opened.class).forEach(event -> byId.put(event.fact().id(), new Subscriber(event)));
+        for (Event<Delivered> event : history.all(Delivered.class)) {
+            Subscriber subscriber = find(byId, event.fact().id());
+            subscriber.deliveries.add(event);
+            subscriber.messages.add(new Message(event.fact().batch(), event.fact().index()));
+        }
+        history.all(Gap.class).forEach(event -> find(byId, event.fact().id()).gaps.add(event.fact()));
+        history.all(Notified.class)
+                .forEach(event -> find(byId, event.fact().id()).notices.add(event));
+        return List.copyOf(byId.values());
+    }
+
+    private static Subscriber find(Map<Long, Subscriber> byId, long id) {
+        return Optional.ofNullable(byId.get(id))
+                .orElseThrow(() -> new IllegalArgumentException("subscription " + id + " was never opened"));
+    }
+
+    Event<Opened> opened() {
+        return opened;
+    }
+
+    String node() {
+        return opened.node();
+    }
+
+    String topic() {
+        return opened.fact().topic();
+    }
+
+    List<Event<Delivered>> deliveries() {
+        return deliveries;
+    }
+
+    boolean received(Message message) {
+        return messages.contains(message);
+    }
+
+    /** Returns a gap that contains a number of a matching publisher. */
+    Optional<Gap> gap(Predicate<String> publisher, long number) {
+        return gaps.stream()
+                .filter(gap -> gap.from() <= number && number <= gap.to() && publisher.test(gap.publisher()))
+                .findFirst();
+    }
+
+    /** Returns the first notice of a kind at or after a time. */
+    Optional<Event<Notified>> notice(Signal signal, long from) {
+        return notices.stream()
+                .filter(notice -> notice.fact().signal() == signal && notice.end() >= from)
+                .findFirst();
+    }
+
+    /** Returns whether the subscription lasted until the end of the history. */
+    boolean open() {
+        return notice(Signal.CLOSED, 0).isEmpty();
+    }
+}

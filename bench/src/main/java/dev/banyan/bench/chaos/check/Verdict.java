@@ -1,0 +1,14 @@
+package dev.banyan.bench.chaos.check;
+
+import java.util.List;
+
+/**
+ * What the checker found.
+ *
+ * @param violations for each promise, those with the shortest histories
+ * @param pending whether a violation could still disappear, because it is a lack of convergence
+ */
+public record Verdict(List<Violation> violations, List<Tally> promises, boolean pending) {
+    /** How often a promise was put to the test, and how often it failed. */
+    public record Tally(Promise id, String text, long checks, long violations) {}
+}

@@ -1,0 +1,189 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation.Consumed;
+import dev.banyan.bench.chaos.history.Observation.Held;
+import dev.banyan.bench.chaos.history.Observation.Pulled;
+import dev.banyan.bench.chaos.history.Observation.Read;
+import dev.banyan.bench.chaos.history.Operation.Pushed;
+import dev.banyan.bench.chaos.history.Operation.Sent;
+import dev.banyan.bench.chaos.history.Operation.Write;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Checks the versions of files, directories and images that members hold: F1 to F5, I1 to I3, and X1 for sends. */
+final class VersionChecks {
+    /** An offer lasts 10 minutes. Those that end soon after the faults are not required to reach anyone. */
+    private static final Duration OFFER_AGE_MAX = Duration.ofMinutes(5);
+
+    private record Place(String node, String name) {}
+
+    private final History history;
+    private final Findings findings;
+    private final WriteOrder order;
+    private final Map<Place, List<Event<Held>>> held = new LinkedHashMap<>();
+    private final Map<Place, Event<Consumed>> consumed = new HashMap<>();
+
+    VersionChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+        order = new WriteOrder(history);
+        for (Event<Held> event : history.all(Held.class)) {
+            held.computeIfAbsent(new Place(event.node(), event.fact().name()), place -> new ArrayList<>())
+                    .add(event);
+        }
+        history.all(Consumed.class)
+                .forEach(event ->
+                        consumed.put(new Place(event.node(), event.fact().name()), event));
+    }
+
+    void run() {
+        integrity();
+        held.forEach(this::neverGoesBack);
+        consumed.forEach(this::appliedOnce);
+        Map<String, Event<Write>> newest = new LinkedHashMap<>();
+        for (Event<Write> write : history.all(Write.class)) {
+            write.fact().confirmed().forEach(member -> confirmed(write, member));
+            if (write.fact().begun()) {
+                newest.put(write.fact().name(), write);
+            }
+        }
+        newest.values().forEach(this::converges);
+        history.all(Sent.class).forEach(this::exitCode);
+    }
+
+    private void integrity() {
+        Set<String> corrupted = history.all(Incident.Corrupted.class).stream()
+                .map(event -> event.node() + event.fact().file())
+                .collect(Collectors.toSet());
+        for (Event<Held> event : history.all(Held.class)) {
+            Copy copy = event.fact().copy();
+            findings.always(
+                    event.fact() instanceof Pulled ? Promise.I1 : Promise.F1,
+                    copy.defects().stream().allMatch(defect -> corrupted.contains(event.node() + defect.file())),
+                    () -> event.node() + " has a damaged copy of " + event.fact().name() + ": " + copy,
+                    event);
+        }
+    }
+
+    /** A power loss can undo a version that was visible but not yet synced. F2 covers those that were reported. */
+    private void neverGoesBack(Place place, List<Event<Held>> events) {
+        for (int i = 1; i < events.size() && !consumed.containsKey(place); i++) {
+            Event<Held> before = events.get(i - 1);
+            Event<Held> after = events.get(i);
+            Optional<Event<Write>> write = order.write(place.name(), version(before));
+            if (write.isEmpty() || version(before) == version(after)) {
+                continue;
+            }
+            findings.always(
+                    after.fact() instanceof Read ? Promise.F3 : Promise.I2,
+                    !order.precedes(place.name(), version(after), version(before))
+                            || history.lostPower(place.node(), before.start(), after.end()),
+                    () -> place.node() + " went from " + place.name() + " v" + version(before) + " back to "
+                            + after.fact().copy(),
+                    write.get(),
+                    before,
+                    after);
+        }
+    }
+
+    private void appliedOnce(Place place, Event<Consumed> deletion) {
+        Optional<Event<Held>> again = heldAt(place).stream()
+                .filter(event -> event.start() > deletion.end() && version(event) != Copy.ABSENT)
+                .findFirst();
+        findings.always(
+                Promise.F4,
+                again.isEmpty(),
+                () -> place.node() + " received " + place.name() + " again after the application had deleted it",
+                deletion,
+                again.isPresent() ? again.get() : deletion);
+    }
+
+    private void confirmed(Event<Write> write, String member) {
+        Place place = new Place(member, write.fact().name());
+        long until = Optional.ofNullable(consumed.get(place)).map(Event::start).orElse(Long.MAX_VALUE);
+        List<Event<Held>> later = heldAt(place).stream()
+                .filter(event -> event.start() >= write.end() && event.end() <= until)
+                .toList();
+        if (later.isEmpty()) {
+            return;
+        }
+        Event<Held> worst = later.stream()
+                .filter(event -> isOlder(event, write))
+                .findFirst()
+                .orElse(later.get(0));
+        findings.always(
+                write.fact() instanceof Pushed ? Promise.I2 : Promise.F2,
+                !isOlder(worst, write),
+                () -> member + " was reported to have " + place.name() + " v"
+                        + write.fact().version() + ", and then had "
+                        + worst.fact().copy(),
+                write,
+                worst);
+    }
+
+    private void converges(Event<Write> write) {
+        boolean image = write.fact() instanceof Pushed;
+        if (!image
+                && (history.stopped(write.node(), write.start(), Long.MAX_VALUE)
+                        || history.healedAt() - write.start() > OFFER_AGE_MAX.toMillis())) {
+            return;
+        }
+        for (String member : history.nodes()) {
+            Place place = new Place(member, write.fact().name());
+            // A recipient that could not store a file has reported that, and does not try again.
+            if (!image
+                    && (member.equals(write.node())
+                            || consumed.containsKey(place)
+                            || history.had(FaultKind.DISK_FULL, member, write.start(), Long.MAX_VALUE))) {
+                continue;
+            }
+            List<Event<Held>> events = heldAt(place);
+            Optional<Event<Held>> last = events.isEmpty() ? Optional.empty() : Optional.of(events.get(events.size() - 1));
+            findings.eventually(
+                    image ? Promise.I3 : Promise.F5,
+                    last.isPresent()
+                            && !isOlder(last.get(), write)
+                            && (!image || last.get().start() >= history.healedAt()),
+                    () -> member + " did not " + (image ? "serve " : "receive ") + place.name() + " v"
+                            + write.fact().version() + " after the faults",
+                    write,
+                    last.isPresent() ? last.get() : write);
+        }
+    }
+
+    private void exitCode(Event<Sent> send) {
+        Sent sent = send.fact();
+        if (sent.result().succeeded()) {
+            findings.always(
+                    Promise.X1,
+                    sent.members() > 0 && sent.verified() == sent.members() && sent.verified() <= history.nodes().size(),
+                    () -> "send exited with 0, but " + sent.verified() + " of " + sent.members() + " members verified "
+                            + sent.name(),
+                    send);
+        }
+    }
+
+    private boolean isOlder(Event<Held> event, Event<Write> write) {
+        return order.precedes(write.fact().name(), version(event), write.fact().version());
+    }
+
+    private List<Event<Held>> heldAt(Place place) {
+        return held.getOrDefault(place, List.of());
+    }
+
+    private static int version(Event<Held> event) {
+        return event.fact().copy().version();
+    }
+}

@@ -1,0 +1,50 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Operation.Write;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/** The partial order in which sends and pushes of one name must take effect. */
+final class WriteOrder {
+    private record Key(String name, int version) {}
+
+    private final Map<Key, Event<Write>> writes = new HashMap<>();
+    private final long firstClockJump;
+
+    WriteOrder(History history) {
+        history.all(Write.class)
+                .forEach(write ->
+                        writes.put(new Key(write.fact().name(), write.fact().version()), write));
+        firstClockJump = history.all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.CLOCK_JUMP).stream()
+                .mapToLong(Event::start)
+                .min()
+                .orElse(Long.MAX_VALUE);
+    }
+
+    Optional<Event<Write>> write(String name, int version) {
+        return Optional.ofNullable(writes.get(new Key(name, version)));
+    }
+
+    /** Returns whether a version must not replace another. The absence of a name precedes all its versions. */
+    boolean precedes(String name, int earlier, int later) {
+        if (earlier == Copy.ABSENT) {
+            return later != Copy.ABSENT;
+        }
+        Event<Write> first = writes.get(new Key(name, earlier));
+        Event<Write> second = writes.get(new Key(name, later));
+        // A node that was paused can begin a write long after its client has given up.
+        if (first == null || second == null || !first.fact().begun() || first.end() > second.start()) {
+            return false;
+        }
+        // Wall clocks decide between sources that did not know of each other, and later writes inherit a wrong time.
+        return second.end() < firstClockJump
+                || first.node().equals(second.node())
+                || first.fact().confirmed().contains(second.node());
+    }
+}

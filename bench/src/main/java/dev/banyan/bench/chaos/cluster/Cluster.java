@@ -1,0 +1,244 @@
+package dev.banyan.bench.chaos.cluster;
+
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Recorder;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.live.Wire;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The nodes of a run, set up with {@code init} and {@code join}. They alternate between two sites, and the first ones are
+ * core nodes. No setting changes a timeout. Thread-safe.
+ */
+public final class Cluster {
+    /** The topic that the {@link #writers} store. */
+    public static final String DURABLE_TOPIC = "orders";
+
+    /** Selects the permanent nodes. */
+    public static final String ALL = "role=app";
+
+    /** Select half of the permanent nodes each. */
+    public static final List<String> STAGES = List.of("stage=test", "stage=live");
+
+    /** The limit of each node's cache, and of its copies of sent files. It is small, so that a long run reaches it. */
+    public static final long CACHE_BYTES = 32 << 20;
+
+    private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
+    private static final int THREE_CORES_FROM = 6;
+
+    /** Logs the name, the digest and the first line of the content, and fails if that line says so. */
+    private static final String HOOK = """
+            file=$BANYAN_PATH
+            [ ! -d "$file" ] || file=$file/VERSION
+            read -r label <"$file" || exit 0
+            echo "$BANYAN_NAME $BANYAN_DIGEST $label" >>"$1"
+            case $label in *broken) exit 1 ;; esac
+            """;
+
+    private final Testbed testbed;
+    private final Path directory;
+    private final Node.Environment environment;
+    private final Set<Feature> features;
+    private final List<Node> nodes = new ArrayList<>();
+    private volatile Build build;
+    private volatile Optional<Node> guest = Optional.empty();
+
+    /** Creates the machines, without starting a node. */
+    public Cluster(Testbed testbed, Build build, Path directory, Recorder recorder) throws IOException {
+        this.testbed = testbed;
+        this.build = build;
+        this.directory = directory;
+        features = build.features();
+        environment = new Node.Environment(
+                Files.createDirectories(directory.resolve("logs")),
+                Files.createDirectories(directory.resolve("scratch")),
+                recorder,
+                testbed.clockLibrary());
+        if (testbed.isolated() && testbed.clockLibrary() != null) {
+            // libfaketime leaves its shared memory behind when a process is killed.
+            Shell.run("mount", "-t", "tmpfs", "tmpfs", "/dev/shm");
+        }
+        for (int i = 0; i < testbed.hosts().size() - 1; i++) {
+            nodes.add(machine("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
+        }
+    }
+
+    private Node machine(String name, Host host, boolean fileSystem) throws IOException {
+        return new Node(name, host, new Disk(directory.resolve("nodes").resolve(name), fileSystem), build, environment);
+    }
+
+    /** Returns the permanent nodes. */
+    public List<Node> nodes() {
+        return List.copyOf(nodes);
+    }
+
+    /** Returns the permanent nodes and the current guest. */
+    public List<Node> withGuest() {
+        return Stream.concat(nodes.stream(), guest.stream()).toList();
+    }
+
+    public List<Host> hosts() {
+        return testbed.hosts();
+    }
+
+    public Node issuer() {
+        return nodes.get(0);
+    }
+
+    /** Returns the nodes that send, deploy, push and store the durable topic: two core nodes and an edge node. */
+    public List<Node> writers() {
+        return List.of(nodes.get(0), nodes.get(1), nodes.get(nodes.size() - 1));
+    }
+
+    /** Returns the names of the permanent nodes that {@link #ALL} or one of the {@link #STAGES} selects. */
+    public List<String> selectedBy(String selector) {
+        return nodes.stream()
+                .filter(node -> selector.equals(ALL) || selector.equals(stage(node)))
+                .map(Node::name)
+                .toList();
+    }
+
+    /** Returns the features of the build with which the run began. */
+    public Set<Feature> features() {
+        return features;
+    }
+
+    /** Returns a directory that no fault affects. */
+    public Path scratch() {
+        return environment.scratch();
+    }
+
+    public String clientAddress() {
+        return testbed.clientAddress();
+    }
+
+    /** Returns the site of a host: 0 or 1. */
+    public static int siteOf(int host) {
+        return host % 2;
+    }
+
+    private String stage(Node node) {
+        return STAGES.get(nodes.indexOf(node) / 2 % 2);
+    }
+
+    /** Sets the build of later guests. */
+    public void enrolWith(Build next) {
+        build = next;
+    }
+
+    /**
+     * Enrols and starts all nodes.
+     *
+     * @throws BenchException if one cannot be set up
+     */
+    public void setUp() throws IOException {
+        Files.writeString(scratch().resolve("hook"), HOOK);
+        List<String> init = new ArrayList<>(List.of("init"));
+        writers().forEach(writer -> init.addAll(List.of("--deploy-from", writer.name())));
+        install(issuer(), init);
+        int cores = nodes.size() < THREE_CORES_FROM ? 2 : 3;
+        for (List<Node> role : List.of(nodes.subList(1, cores), nodes.subList(cores, nodes.size()))) {
+            Reply token = token(role, role.contains(nodes.get(1)));
+            require(issuer(), "token create", token);
+            Parallel.forEach(
+                    role, node -> install(node, List.of("join", token.output().strip())));
+        }
+    }
+
+    private void install(Node node, List<String> command) throws IOException {
+        require(node, command.get(0), enrol(node, command, List.of(ALL, stage(node))));
+        Files.writeString(node.config(), settings(node), StandardOpenOption.APPEND);
+        node.disk().sync();
+        node.start();
+        if (!node.serving()) {
+            throw new BenchException(node.name() + " did not start"
+                    + PartProcess.wordsOf(environment.logs().resolve(node.name() + ".log")));
+        }
+    }
+
+    private static void require(Node node, String command, Reply reply) {
+        if (!reply.result().succeeded()) {
+            throw new BenchException("'banyan " + command + "' on " + node.name() + " " + reply.result());
+        }
+    }
+
+    private Reply token(List<Node> machines, boolean core) {
+        List<String> words = new ArrayList<>(List.of("token", "create", "--quiet"));
+        machines.forEach(node -> words.addAll(List.of("--name", node.name())));
+        if (core) {
+            words.add("--core");
+        }
+        return issuer().command(SETUP_TIMEOUT, words.toArray(String[]::new));
+    }
+
+    private Reply enrol(Node node, List<String> command, List<String> labels) {
+        Host host = node.host();
+        List<String> words = new ArrayList<>(command);
+        words.addAll(List.of("--name", node.name(), "--directory", node.directory().toString()));
+        words.addAll(List.of("--address", host.address() + ":" + host.linkPort()));
+        words.addAll(List.of("--label", "site=site-" + siteOf(hosts().indexOf(host))));
+        labels.forEach(label -> words.addAll(List.of("--label", label)));
+        return node.localCommand(SETUP_TIMEOUT, words);
+    }
+
+    private String settings(Node node) {
+        List<String> lines = new ArrayList<>(List.of(
+                "banyan.admin.port = " + node.host().adminPort(),
+                "banyan.origin.limit = " + CACHE_BYTES,
+                "banyan.receive.hook = "
+                        + Wire.tree(List.of(
+                                "/bin/sh",
+                                scratch().resolve("hook").toString(),
+                                node.hookLog().toString())),
+                "banyan.receive.hook-from = "
+                        + Wire.tree(writers().stream().map(Node::name).toList())));
+        if (features.contains(Feature.PATCH)) {
+            lines.addAll(List.of("banyan.bulk.patch = always", "banyan.bulk.retain-sent = " + CACHE_BYTES));
+        }
+        if (features.contains(Feature.IMAGE)) {
+            lines.add("banyan.mirror.port = " + node.host().mirrorPort());
+        }
+        if (features.contains(Feature.DURABLE_TOPIC) && writers().contains(node)) {
+            lines.add("banyan.topic.durable = [" + DURABLE_TOPIC + "]");
+        }
+        return String.join("\n", lines) + "\n";
+    }
+
+    /** Creates a machine on the spare host. The previous guest must have been dismissed. */
+    public Node newGuest(String name) throws IOException {
+        Node node = machine(name, hosts().get(nodes.size()), false);
+        guest = Optional.of(node);
+        return node;
+    }
+
+    /** Enrols a guest as an edge node, with a new token. */
+    public Reply join(Node node) throws IOException {
+        Reply token = token(List.of(node), false);
+        if (!token.result().succeeded()) {
+            return token;
+        }
+        Reply joined = enrol(node, List.of("join", token.output().strip(), "--timeout", "20s"), List.of("role=guest"));
+        if (joined.result().succeeded()) {
+            Files.writeString(
+                    node.config(), "banyan.admin.port = " + node.host().adminPort() + "\n", StandardOpenOption.APPEND);
+        }
+        return joined;
+    }
+
+    /** Kills a guest. */
+    public void dismiss(Node node) {
+        node.kill();
+        guest = Optional.empty();
+    }
+}

@@ -1,0 +1,118 @@
+package dev.banyan.bench.chaos.cluster;
+
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Shell;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * The storage of one node: a directory, or an ext4 file system in a sparse file. The run's mount namespace holds the
+ * mount, so it disappears with the run's processes. Thread-safe.
+ */
+public final class Disk {
+    /** The programs that a file system needs. */
+    public static final List<String> PROGRAMS = List.of("mkfs.ext4", "mount", "umount", "fallocate", "xfs_io");
+
+    /** A node makes no patches unless 1 GiB is free. */
+    private static final long SIZE_BYTES = 2L << 30;
+
+    /** Without these options, ext4 syncs a file that is renamed, and its journal every 5 s, which hides a missing sync. */
+    private static final String OPTIONS = "loop,noauto_da_alloc,commit=600,noinit_itable";
+
+    /** The first call leaves the blocks that ext4 reserves for delayed writes. */
+    private static final String FILL = "fallocate -l " + SIZE_BYTES + " \"$1\"; cat /dev/zero >>\"$1\"; test -s \"$1\"";
+
+    /** A hook of the killed node can still have a file open. */
+    private static final String UNMOUNT =
+            "for try in $(seq 100); do umount \"$1\" 2>/dev/null && exit; sleep 0.2; done; umount \"$1\"";
+
+    /** Work on the files of a disk. */
+    @FunctionalInterface
+    public interface Access<T> {
+        T run() throws IOException;
+    }
+
+    private final Path root;
+    private final Path image;
+    private final Lock mounted = new ReentrantLock();
+
+    /**
+     * Creates the storage.
+     *
+     * @param fileSystem whether it is a file system of its own, which the faults require
+     */
+    public Disk(Path root, boolean fileSystem) throws IOException {
+        this.root = Files.createDirectories(root);
+        image = root.resolveSibling(root.getFileName() + ".img");
+        if (fileSystem) {
+            try (RandomAccessFile file = new RandomAccessFile(image.toFile(), "rw")) {
+                file.setLength(SIZE_BYTES);
+            }
+            Shell.run("mkfs.ext4", "-q", "-m", "0", "-J", "size=16", "-E", "lazy_journal_init=1", image.toString());
+            mount();
+        }
+    }
+
+    public Path root() {
+        return root;
+    }
+
+    /** Uses the files, while no power loss is in progress. */
+    public <T> T use(Access<T> access) throws IOException {
+        mounted.lock();
+        try {
+            return access.run();
+        } finally {
+            mounted.unlock();
+        }
+    }
+
+    /** Takes all free space. */
+    public void fill() {
+        Shell.run("sh", "-c", FILL, "sh", root.resolve("ballast").toString());
+    }
+
+    /** Undoes {@link #fill}. */
+    public void free() {
+        try {
+            Files.deleteIfExists(root.resolve("ballast"));
+        } catch (IOException e) {
+            throw new BenchException("cannot free the disk " + root + ": " + e, e);
+        }
+        sync();
+    }
+
+    /** Makes everything on the file system durable. */
+    void sync() {
+        if (Files.exists(image)) {
+            Shell.run("sync", "-f", root.toString());
+        }
+    }
+
+    /**
+     * Discards what has not been synced.
+     *
+     * @param kill ends the processes that use the disk; they must already be suspended, or they would see I/O errors
+     */
+    void losePower(Runnable kill) {
+        mounted.lock();
+        try {
+            // Stops all I/O without flushing the journal. The call is the same for XFS and ext4.
+            Shell.run("xfs_io", "-x", "-c", "shutdown", root.toString());
+            kill.run();
+            Shell.run("sh", "-c", UNMOUNT, "sh", root.toString());
+            mount();
+        } finally {
+            mounted.unlock();
+        }
+    }
+
+    private void mount() {
+        Shell.run("mount", "-o", OPTIONS, image.toString(), root.toString());
+    }
+}

@@ -1,0 +1,274 @@
+package dev.banyan.bench.chaos.cluster;
+
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Incident.Cause;
+import dev.banyan.bench.chaos.history.Recorder;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.Tether;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One machine with its {@code banyan node} process. Thread-safe, but a thread that starts, stops or signals the process
+ * must hold {@link #control()}.
+ */
+public final class Node {
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(4);
+    private static final Duration STOP_TIMEOUT = Duration.ofMinutes(2);
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    private final String name;
+    private final Host host;
+    private final Disk disk;
+    private final Environment environment;
+    private final AdminClient admin;
+    private final Commands commands;
+    private final Lock control = new ReentrantLock();
+    private final AtomicReference<@Nullable Process> process = new AtomicReference<>();
+    private volatile Build build;
+    private volatile boolean serving;
+
+    /**
+     * What all nodes share.
+     *
+     * @param logs receives the output of the nodes and their hooks
+     * @param scratch a directory for other files that no fault affects
+     */
+    record Environment(Path logs, Path scratch, Recorder recorder, @Nullable String clockLibrary) {}
+
+    Node(String name, Host host, Disk disk, Build build, Environment environment) {
+        this.name = name;
+        this.host = host;
+        this.disk = disk;
+        this.build = build;
+        this.environment = environment;
+        admin = new AdminClient(host);
+        commands = new Commands(environment.scratch());
+    }
+
+    public String name() {
+        return name;
+    }
+
+    public Host host() {
+        return host;
+    }
+
+    public Disk disk() {
+        return disk;
+    }
+
+    public AdminClient admin() {
+        return admin;
+    }
+
+    public Lock control() {
+        return control;
+    }
+
+    /** Returns the directory that {@code init} or {@code join} has set up. */
+    public Path directory() {
+        return disk.root().resolve("banyan");
+    }
+
+    public Path received() {
+        return directory().resolve("received");
+    }
+
+    Path config() {
+        return directory().resolve("node.conf");
+    }
+
+    /** Returns the file to which the node's hook appends a line for each run. */
+    public Path hookLog() {
+        return environment.logs().resolve(name + ".hooks");
+    }
+
+    private Path log() {
+        return environment.logs().resolve(name + ".log");
+    }
+
+    /** Returns whether the process has started to serve requests and has not been stopped. It may be paused. */
+    public boolean serving() {
+        return serving && pid().isPresent();
+    }
+
+    /** Returns the ID of the process, if it runs. */
+    public Optional<Long> pid() {
+        return Optional.ofNullable(process.get()).filter(Process::isAlive).map(Process::pid);
+    }
+
+    /** Runs a command that talks to this node. It is killed after the timeout. */
+    public Reply command(Duration timeout, String... arguments) {
+        List<String> words = new ArrayList<>(List.of(arguments));
+        words.addAll(List.of("--node", config().toString()));
+        return localCommand(timeout, words);
+    }
+
+    Reply localCommand(Duration timeout, List<String> arguments) {
+        return commands.run(host.run(build.command(arguments)), timeout);
+    }
+
+    /** Starts the process unless it runs, and waits until it serves requests. A failure is recorded in the history. */
+    public void start() {
+        if (process.get() != null) {
+            if (pid().isPresent()) {
+                return;
+            }
+            kill(Cause.UNEXPECTED);
+        }
+        ProcessBuilder builder = Commands.builder(
+                        host.run(build.command(List.of("node", "--config", config().toString()))), environment.scratch())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+        try {
+            builder.environment().putAll(clockVariables());
+            process.set(builder.start());
+            long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
+            while (!responds()) {
+                if (pid().isEmpty() || System.nanoTime() - deadline > 0) {
+                    kill(Cause.UNEXPECTED);
+                    return;
+                }
+                Pause.of(POLL);
+            }
+        } catch (IOException e) {
+            throw new BenchException("cannot start " + name + ": " + e, e);
+        }
+        serving = true;
+    }
+
+    private boolean responds() throws IOException {
+        try {
+            admin.token(
+                    Files.readString(directory().resolve("state/admin.token")).strip());
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+        return admin.get("/v1/limits").result().succeeded();
+    }
+
+    /** Sends SIGTERM, and waits for the exit. */
+    public void stop() {
+        serving = false;
+        Process running = process.get();
+        if (running == null) {
+            return;
+        }
+        long start = environment.recorder().now();
+        // Process.destroy would close the pipe that keeps the process alive.
+        boolean graceful = running.toHandle().destroy() && exits(running);
+        end(start, graceful ? Cause.SIGTERM : Cause.UNEXPECTED);
+    }
+
+    /** Sends SIGKILL, and waits for the exit. */
+    public void kill() {
+        kill(pid().isPresent() ? Cause.SIGKILL : Cause.UNEXPECTED);
+    }
+
+    /** Ends the node, its hooks and the machine's commands, and discards the writes that were not synced. */
+    public void losePower() {
+        Cause cause = pid().isPresent() ? Cause.POWER_LOSS : Cause.UNEXPECTED;
+        long start = environment.recorder().now();
+        serving = false;
+        signal("STOP");
+        commands.killAll();
+        disk.losePower(() -> {
+            commands.killAll();
+            end(start, cause);
+        });
+    }
+
+    private void kill(Cause cause) {
+        end(environment.recorder().now(), cause);
+    }
+
+    private void end(long start, Cause cause) {
+        serving = false;
+        Process running = process.getAndSet(null);
+        if (running == null) {
+            return;
+        }
+        String state = running.isAlive() ? " while it did not respond" : " with exit code " + running.exitValue();
+        Tether.end(running);
+        if (!exits(running)) {
+            throw new BenchException(name + " did not end after SIGKILL");
+        }
+        environment
+                .recorder()
+                .add(
+                        start,
+                        name,
+                        new Incident.Stopped(
+                                cause, cause == Cause.UNEXPECTED ? state + PartProcess.wordsOf(log()) : ""));
+    }
+
+    private static boolean exits(Process running) {
+        try {
+            return running.waitFor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BenchException("interrupted", e);
+        }
+    }
+
+    /** Sends a signal, such as STOP or CONT, if the process runs. */
+    public void signal(String signal) {
+        pid().ifPresent(pid -> commands.run(List.of("sh", "-c", "kill -" + signal + " " + pid), STOP_TIMEOUT));
+    }
+
+    /** Restarts the node gracefully with another build. */
+    public void upgrade(Build next) {
+        stop();
+        build = next;
+        environment.recorder().add(name, new Incident.Upgraded());
+        start();
+    }
+
+    /** Sets the difference between the node's wall clock and the real one. It takes effect within a second. */
+    public void offsetClock(Duration offset) throws IOException {
+        Path next = Files.writeString(
+                environment.scratch().resolve(name + ".clock.new"),
+                String.format(Locale.ROOT, "%+d%n", offset.toSeconds()));
+        Files.move(next, clockFile(), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private Path clockFile() {
+        return environment.scratch().resolve(name + ".clock");
+    }
+
+    private Map<String, String> clockVariables() throws IOException {
+        String library = environment.clockLibrary();
+        if (library == null) {
+            return Map.of();
+        }
+        if (!Files.exists(clockFile())) {
+            offsetClock(Duration.ZERO);
+        }
+        return Map.of(
+                "LD_PRELOAD", library,
+                "FAKETIME_TIMESTAMP_FILE", clockFile().toString(),
+                "FAKETIME_CACHE_DURATION", "1",
+                // A real jump changes neither the monotonic clock nor the times of existing files.
+                "FAKETIME_DONT_FAKE_MONOTONIC", "1",
+                "NO_FAKE_STAT", "1",
+                // The library's workaround for old versions of glibc turns the JVM's timed waits into busy loops.
+                "FAKETIME_FORCE_MONOTONIC_FIX", "0");
+    }
+}

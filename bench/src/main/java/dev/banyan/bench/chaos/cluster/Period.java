@@ -1,0 +1,25 @@
+package dev.banyan.bench.chaos.cluster;
+
+import dev.banyan.bench.live.BenchException;
+import java.time.Duration;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/** A part of a run, whose end interrupts the pauses of its threads. Thread-safe. */
+public final class Period {
+    private final CountDownLatch ended = new CountDownLatch(1);
+
+    public void end() {
+        ended.countDown();
+    }
+
+    /** Waits for the given time, or until the period ends. Returns whether it continues. */
+    public boolean continuesAfter(Duration time) {
+        try {
+            return !ended.await(time.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BenchException("interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package dev.banyan.bench.chaos.cluster;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileVisitResult;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.SimpleFileVisitor;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Inspects the files of a running node. */
+public final class StoredFiles {
+    private static final int HEAD_BYTES = 64;
+
+    private StoredFiles() {}
+
+    /** Returns the regular files below a directory. Links are not followed, and files that vanish are skipped. */
+    public static Map<Path, BasicFileAttributes> below(Path directory) throws IOException {
+        Map<Path, BasicFileAttributes> files = new TreeMap<>();
+        Files.walkFileTree(directory, new SimpleFileVisitor<>() {
+            @Override
+            public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) {
+                if (attributes.isRegularFile()) {
+                    files.put(file, attributes);
+                }
+                return FileVisitResult.CONTINUE;
+            }
+
+            @Override
+            public FileVisitResult visitFileFailed(Path file, IOException error) throws IOException {
+                if (error instanceof NoSuchFileException) {
+                    return FileVisitResult.CONTINUE;
+                }
+                throw error;
+            }
+        });
+        return files;
+    }
+
+    /** Identifies a file across renames and hard links: by its inode and, because inodes are reused, its first bytes. */
+    public static String identity(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return Files.getAttribute(file, "unix:ino") + "/" + Arrays.hashCode(in.readNBytes(HEAD_BYTES));
+        }
+    }
+}

@@ -1,0 +1,20 @@
+package dev.banyan.bench.chaos.cluster;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the machine provides to a run.
+ *
+ * @param hosts one for each permanent node, and a last one for the nodes that join and are revoked
+ * @param clientAddress the address from which the run reaches the hosts, and at which they reach it
+ * @param isolated whether the hosts are network namespaces, and the run has its own mount namespace
+ * @param disks whether each node gets a file system of its own
+ * @param clockLibrary the path of libfaketime; null if the nodes use the real clock
+ */
+public record Testbed(
+        List<Host> hosts,
+        String clientAddress,
+        boolean isolated,
+        boolean disks,
+        @Nullable String clockLibrary) {}

@@ -1,0 +1,88 @@
+package dev.banyan.bench.chaos.fault;
+
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.StoredFiles;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Recorder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+
+/** Flips a bit in files that hold content: received files, versions, images, the cache and the copies for patches. */
+final class Corruption {
+    /** Smaller files are a node's identity and metadata, without which it may refuse to start. */
+    private static final long FILE_BYTES_MIN = 64 << 10;
+
+    /** The newest files are the most likely to be read again. */
+    private static final int CANDIDATES_MAX = 24;
+
+    /**
+     * A file that is being written is verified as it arrives, and not read back. No program can notice damage that
+     * happens between its write and its commit.
+     */
+    private static final long AGE_MILLIS_MIN = 1_000;
+
+    private final Recorder recorder;
+    private final Random random;
+
+    Corruption(Recorder recorder, Random random) {
+        this.recorder = recorder;
+        this.random = random;
+    }
+
+    /** Damages about half of the newest files of each node. Returns the details for the history. */
+    String damage(List<Node> nodes) throws IOException {
+        int count = 0;
+        for (Node node : nodes) {
+            count += node.disk().use(() -> damage(node));
+        }
+        return count + " files";
+    }
+
+    private int damage(Node node) throws IOException {
+        long newest = System.currentTimeMillis() - AGE_MILLIS_MIN;
+        List<Map.Entry<Path, BasicFileAttributes>> files = StoredFiles.below(node.directory()).entrySet().stream()
+                .filter(file -> file.getValue().size() >= FILE_BYTES_MIN
+                        && file.getValue().lastModifiedTime().toMillis() < newest
+                        && !file.getKey().startsWith(node.directory().resolve("state/topics")))
+                .sorted(Comparator.comparing(file -> file.getValue().lastModifiedTime(), Comparator.reverseOrder()))
+                .limit(CANDIDATES_MAX)
+                .filter(file -> random.nextBoolean())
+                .toList();
+        int count = 0;
+        for (Map.Entry<Path, BasicFileAttributes> file : files) {
+            count += flip(node, file.getKey(), file.getValue()) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean flip(Node node, Path file, BasicFileAttributes attributes) throws IOException {
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            String identity = StoredFiles.identity(file);
+            // The first line names the version, and stays readable.
+            long position = FILE_BYTES_MIN / 2 + random.nextLong(attributes.size() - FILE_BYTES_MIN / 2);
+            ByteBuffer cell = ByteBuffer.allocate(1);
+            if (channel.read(cell, position) < 1) {
+                return false;
+            }
+            recorder.add(
+                    node.name(),
+                    new Incident.Corrupted(node.directory().relativize(file).toString(), identity));
+            channel.write(ByteBuffer.wrap(new byte[] {(byte) (cell.get(0) ^ 1)}), position);
+            Files.setLastModifiedTime(file, attributes.lastModifiedTime());
+            return true;
+        } catch (NoSuchFileException | AccessDeniedException e) {
+            return false; // the node has deleted it, or keeps it read-only
+        }
+    }
+}

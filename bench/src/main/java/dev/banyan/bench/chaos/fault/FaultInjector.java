@@ -1,0 +1,160 @@
+package dev.banyan.bench.chaos.fault;
+
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Firewall;
+import dev.banyan.bench.chaos.cluster.Host;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Parallel;
+import dev.banyan.bench.chaos.cluster.Period;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Recorder;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+
+/** Injects and repairs faults. Thread-safe, but only one thread at a time may inject network faults. */
+public final class FaultInjector {
+    private static final Duration STARVED_RUN = Duration.ofMillis(40);
+    private static final Duration STARVED_WAIT = STARVED_RUN.multipliedBy(19);
+    private static final List<Integer> LOSS_PERCENTS = List.of(2, 10, 30);
+    private static final List<Duration> CLOCK_OFFSETS =
+            List.of(Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofHours(1));
+
+    private final Cluster cluster;
+    private final Recorder recorder;
+    private final Period period;
+    private final boolean powerLoss;
+
+    /**
+     * @param period its end repairs the faults in progress at once
+     * @param powerLoss whether the run has power losses
+     */
+    public FaultInjector(Cluster cluster, Recorder recorder, Period period, boolean powerLoss) {
+        this.cluster = cluster;
+        this.recorder = recorder;
+        this.period = period;
+        this.powerLoss = powerLoss;
+    }
+
+    /** Injects faults one after the other until the period ends. Returns once the last one is repaired. */
+    public void run(List<PlannedFault> faults) throws IOException {
+        for (PlannedFault fault : faults) {
+            if (!period.continuesAfter(fault.delay())) {
+                return;
+            }
+            List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
+            // A node may refuse to start with a full disk, so that fault excludes those of its process.
+            boolean exclusive = switch (fault.kind()) {
+                case PARTITION, ONE_WAY, PACKET_LOSS, CLOCK_JUMP -> false;
+                default -> true;
+            };
+            List<Node> locked = exclusive ? nodes : List.of();
+            locked.forEach(node -> node.control().lock());
+            try {
+                long start = recorder.now();
+                String detail = inject(fault, nodes, new Random(fault.seed()));
+                recorder.add(
+                        start,
+                        "",
+                        new Incident.Fault(
+                                fault.kind(), nodes.stream().map(Node::name).toList(), detail));
+            } finally {
+                locked.forEach(node -> node.control().unlock());
+            }
+        }
+    }
+
+    /** Returns the details for the history, after the repair. */
+    private String inject(PlannedFault fault, List<Node> nodes, Random random) throws IOException {
+        Duration length = fault.length();
+        return switch (fault.kind()) {
+            case KILL -> random.nextInt(4) == 0 ? restart(nodes, length, Node::stop, "SIGTERM") : kill(nodes, length);
+            case POWER_LOSS -> losePower(nodes, length);
+            case RESTART_ALL -> powerLoss ? losePower(nodes, length) : kill(nodes, length);
+            case PAUSE -> pause(nodes, length);
+            case STARVE -> starve(nodes, length);
+            case CORRUPT -> new Corruption(recorder, random).damage(nodes);
+            case PARTITION, ONE_WAY -> partition(nodes, length, fault.kind() == FaultKind.PARTITION);
+            case PACKET_LOSS -> losePackets(nodes, length, LOSS_PERCENTS.get(random.nextInt(LOSS_PERCENTS.size())));
+            case DISK_FULL -> fillDisk(nodes.get(0), length);
+            case CLOCK_JUMP ->
+                jumpClock(
+                        nodes.get(0),
+                        length,
+                        CLOCK_OFFSETS.get(random.nextInt(CLOCK_OFFSETS.size())).multipliedBy(random.nextBoolean() ? 1 : -1));
+        };
+    }
+
+    private String kill(List<Node> nodes, Duration length) {
+        return restart(nodes, length, Node::kill, "SIGKILL");
+    }
+
+    private String losePower(List<Node> nodes, Duration length) {
+        // All stop before the first disk does, so that none can act on another's failure.
+        Parallel.forEach(nodes, node -> node.signal("STOP"));
+        return restart(nodes, length, Node::losePower, "unsynced writes are lost");
+    }
+
+    private String restart(List<Node> nodes, Duration length, Parallel.Action<Node> stop, String detail) {
+        Parallel.forEach(nodes, stop);
+        hold(length);
+        Parallel.forEach(nodes, Node::start);
+        return detail;
+    }
+
+    private String pause(List<Node> nodes, Duration length) {
+        nodes.forEach(node -> node.signal("STOP"));
+        hold(length);
+        nodes.forEach(node -> node.signal("CONT"));
+        return "";
+    }
+
+    /** Suspends the processes most of the time, as a CPU quota does. This needs no control group, and so no root. */
+    private String starve(List<Node> nodes, Duration length) {
+        long end = recorder.now() + length.toMillis();
+        while (recorder.now() < end && period.continuesAfter(STARVED_RUN)) {
+            pause(nodes, STARVED_WAIT);
+        }
+        return "";
+    }
+
+    private String partition(List<Node> side, Duration length, boolean bothWays) {
+        List<Host> inside = side.stream().map(Node::host).toList();
+        List<Host> outside =
+                cluster.hosts().stream().filter(host -> !inside.contains(host)).toList();
+        inside.forEach(host -> Firewall.drop(host, outside, 100));
+        if (bothWays) {
+            outside.forEach(host -> Firewall.drop(host, inside, 100));
+        }
+        hold(length);
+        (bothWays ? cluster.hosts() : inside).forEach(Firewall::clear);
+        return bothWays ? "cut off from the others" : "receive nothing from the others";
+    }
+
+    private String losePackets(List<Node> nodes, Duration length, int percent) {
+        nodes.forEach(node -> Firewall.drop(node.host(), cluster.hosts(), percent));
+        hold(length);
+        nodes.forEach(node -> Firewall.clear(node.host()));
+        return percent + " % of incoming packets";
+    }
+
+    private String fillDisk(Node node, Duration length) {
+        node.disk().fill();
+        hold(length);
+        node.disk().free();
+        return "";
+    }
+
+    private String jumpClock(Node node, Duration length, Duration offset) throws IOException {
+        node.offsetClock(offset);
+        hold(length);
+        node.offsetClock(Duration.ZERO);
+        return "by " + offset.toSeconds() + " s, and back";
+    }
+
+    private void hold(Duration length) {
+        period.continuesAfter(length);
+    }
+}

@@ -1,0 +1,139 @@
+package dev.banyan.bench.chaos.fault;
+
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.history.FaultKind;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * Derives the faults of a run from its seed: one sequence that affects processes, and a concurrent one that affects
+ * their surroundings. Each sequence uses all its kinds before it repeats one.
+ *
+ * <p>Loss of messages can be judged only for subscriptions that last to the end. All nodes therefore restart only in the
+ * first third of a run, and two nodes are spared from other restarts.
+ */
+public final class FaultPlan {
+    private static final Set<FaultKind> OF_PROCESSES = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
+    private static final int SPARED_COUNT = 2;
+
+    /** The timeouts of links are a few seconds. */
+    private static final int SHORT_SECONDS_MAX = 14;
+
+    /** One in so many pauses and partitions outlasts the minute after which the cluster removes a node. */
+    private static final int LONG_ONE_IN = 8;
+
+    private static final Duration LONG = Duration.ofSeconds(75);
+    private static final int DELAY_SECONDS_MAX = 10;
+
+    private final Random random;
+    private final int nodes;
+    private final Duration duration;
+    private final List<Integer> restartable;
+    private final List<Integer> killable;
+
+    private FaultPlan(long seed, int nodes, int steady, Duration duration) {
+        random = new Random(seed);
+        this.nodes = nodes;
+        this.duration = duration;
+        restartable = IntStream.range(0, nodes)
+                .filter(node -> !steadyNodes(nodes, steady).contains(node))
+                .boxed()
+                .toList();
+        killable = shuffled(restartable).subList(Math.max(0, SPARED_COUNT - steady), restartable.size());
+    }
+
+    /**
+     * Returns the two sequences. Each lasts at least for the duration, unless none of its kinds is given.
+     *
+     * @param steady the number of nodes that are never restarted; less than {@code nodes}
+     */
+    public static List<List<PlannedFault>> of(
+            long seed, int nodes, int steady, Duration duration, Set<FaultKind> kinds) {
+        FaultPlan plan = new FaultPlan(seed, nodes, steady, duration);
+        return Stream.of(true, false)
+                .map(processes -> plan.sequence(kinds.stream()
+                        .filter(kind -> OF_PROCESSES.contains(kind) == processes)
+                        .sorted()
+                        .toList()))
+                .toList();
+    }
+
+    /** Returns the indexes of the nodes that are never restarted: alternately the first and the last, so both roles. */
+    public static List<Integer> steadyNodes(int nodes, int steady) {
+        return IntStream.range(0, steady)
+                .mapToObj(i -> i % 2 == 0 ? i / 2 : nodes - 1 - i / 2)
+                .toList();
+    }
+
+    private List<PlannedFault> sequence(List<FaultKind> kinds) {
+        List<PlannedFault> faults = new ArrayList<>();
+        Duration elapsed = Duration.ZERO;
+        int planned = -1;
+        while (elapsed.compareTo(duration) < 0 && faults.size() > planned) {
+            planned = faults.size();
+            for (FaultKind kind : shuffled(kinds)) {
+                // The first round always has it, and later ones less often, because it takes long.
+                if (kind == FaultKind.RESTART_ALL
+                        && planned > 0
+                        && (elapsed.multipliedBy(3).compareTo(duration) > 0 || random.nextInt(4) > 0)) {
+                    continue;
+                }
+                Duration delay = seconds(DELAY_SECONDS_MAX).plusSeconds(2);
+                PlannedFault fault = new PlannedFault(kind, delay, length(kind), victims(kind), random.nextLong());
+                faults.add(fault);
+                elapsed = elapsed.plus(delay).plus(fault.length());
+            }
+        }
+        return faults;
+    }
+
+    private Duration length(FaultKind kind) {
+        return switch (kind) {
+            case CORRUPT -> Duration.ZERO;
+            case KILL, POWER_LOSS, RESTART_ALL -> seconds(SHORT_SECONDS_MAX / 2);
+            case PAUSE, PARTITION, ONE_WAY ->
+                random.nextInt(LONG_ONE_IN) == 0 && duration.compareTo(LONG.multipliedBy(4)) >= 0
+                        ? LONG
+                        : seconds(SHORT_SECONDS_MAX).plusSeconds(2);
+            case STARVE, PACKET_LOSS, DISK_FULL, CLOCK_JUMP ->
+                seconds(SHORT_SECONDS_MAX).plusSeconds(5);
+        };
+    }
+
+    private List<Integer> victims(FaultKind kind) {
+        List<Integer> all = IntStream.range(0, nodes).boxed().toList();
+        return switch (kind) {
+            case KILL, POWER_LOSS -> some(killable, 2);
+            case RESTART_ALL -> restartable;
+            case PAUSE, STARVE, CORRUPT -> some(all, 2);
+            case DISK_FULL, CLOCK_JUMP -> some(all, 1);
+            case PACKET_LOSS -> some(all, nodes);
+            case PARTITION, ONE_WAY ->
+                random.nextInt(3) == 0
+                        ? all.stream().filter(node -> Cluster.siteOf(node) == 0).toList()
+                        : some(all, nodes / 2);
+        };
+    }
+
+    private List<Integer> some(List<Integer> candidates, int countMax) {
+        int count = 1 + random.nextInt(Math.min(countMax, candidates.size()));
+        return shuffled(candidates).stream().limit(count).sorted().toList();
+    }
+
+    private Duration seconds(int max) {
+        return Duration.ofMillis(random.nextInt(max * 1000));
+    }
+
+    private <T> List<T> shuffled(List<T> items) {
+        List<T> copy = new ArrayList<>(items);
+        Collections.shuffle(copy, random);
+        return copy;
+    }
+}

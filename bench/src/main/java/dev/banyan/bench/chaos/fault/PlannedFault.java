@@ -1,0 +1,14 @@
+package dev.banyan.bench.chaos.fault;
+
+import dev.banyan.bench.chaos.history.FaultKind;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * A fault that is yet to be injected.
+ *
+ * @param delay after the repair of the previous fault of its sequence
+ * @param nodes the indexes of the affected nodes; for a partition, those on one side
+ * @param seed decides the remaining details
+ */
+public record PlannedFault(FaultKind kind, Duration delay, Duration length, List<Integer> nodes, long seed) {}

@@ -1,0 +1,41 @@
+package dev.banyan.bench.chaos.history;
+
+import java.util.List;
+
+/**
+ * The content that a client found in a file, a directory or a response.
+ *
+ * @param version the version that it claims to be; {@link #ABSENT} or {@link #UNKNOWN} if it claims none
+ * @param defects how it differs from that version; empty if it is intact
+ */
+public record Copy(int version, List<Defect> defects) {
+    public static final int ABSENT = 0;
+    public static final int UNKNOWN = -1;
+    public static final Copy NONE = new Copy(ABSENT, List.of());
+
+    /**
+     * A file that is missing, unexpected or different.
+     *
+     * @param file equals {@link Incident.Corrupted#file} if the run itself has changed this file; otherwise any text
+     */
+    public record Defect(String description, String file) {}
+
+    public Copy {
+        defects = List.copyOf(defects);
+    }
+
+    /** Returns an intact copy. */
+    public static Copy of(int version) {
+        return new Copy(version, List.of());
+    }
+
+    public boolean intact() {
+        return defects.isEmpty();
+    }
+
+    @Override
+    public String toString() {
+        String name = version == ABSENT ? "nothing" : version == UNKNOWN ? "unknown content" : "v" + version;
+        return intact() ? name : name + " (" + defects.get(0).description() + ")";
+    }
+}

@@ -1,0 +1,29 @@
+package dev.banyan.bench.chaos.history;
+
+import java.util.Locale;
+
+/** The faults that a run can inject. */
+public enum FaultKind {
+    /** SIGKILL or SIGTERM, and a start. */
+    KILL,
+    PAUSE,
+    /** The process runs for a twentieth of the time. */
+    STARVE,
+    /** The process is killed, and its disk loses what was not synced. */
+    POWER_LOSS,
+    /** All nodes stop at once, by a power loss if the run has those. */
+    RESTART_ALL,
+    /** One bit of some stored files changes, and their sizes and times do not. */
+    CORRUPT,
+    PARTITION,
+    /** Some nodes receive nothing from the others, but can send to them. */
+    ONE_WAY,
+    PACKET_LOSS,
+    DISK_FULL,
+    CLOCK_JUMP;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

@@ -1,0 +1,24 @@
+package dev.banyan.bench.chaos.history;
+
+import java.util.Locale;
+
+/** What a workload exercises. */
+public enum Feature {
+    SEND,
+    PATCH,
+    DEPLOY,
+    ROLLBACK,
+    DOWNLOAD,
+    IMAGE,
+    TOPIC,
+    DURABLE_TOPIC,
+    STATE,
+    QUERY,
+    JOIN,
+    REVOKE;
+
+    @Override
+    public String toString() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+}

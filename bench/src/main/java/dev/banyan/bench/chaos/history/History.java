@@ -1,0 +1,101 @@
+package dev.banyan.bench.chaos.history;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The events of a run, indexed for the checker. All lists are in the order of the events' ends. Not thread-safe. */
+public final class History {
+    private final List<String> nodes;
+    private final List<Event<?>> events;
+    private final Map<Class<?>, List<? extends Event<?>>> byType = new HashMap<>();
+
+    /** @param nodes the permanent members; nodes that join and are revoked during the run are not among them */
+    public History(List<String> nodes, List<Event<?>> events) {
+        this.nodes = List.copyOf(nodes);
+        this.events = List.copyOf(events);
+    }
+
+    /** Returns the permanent members. */
+    public List<String> nodes() {
+        return nodes;
+    }
+
+    public List<Event<?>> events() {
+        return events;
+    }
+
+    /** Returns the events with facts of a type. */
+    @SuppressWarnings("unchecked") // the list holds only events whose fact is an instance of the type
+    public <F extends Fact> List<Event<F>> all(Class<F> type) {
+        return (List<Event<F>>) byType.computeIfAbsent(
+                type,
+                key -> events.stream()
+                        .filter(event -> key.isInstance(event.fact()))
+                        .toList());
+    }
+
+    /** Returns the events of a type that meet a condition. */
+    public <F extends Fact> List<Event<F>> all(Class<F> type, Predicate<Event<F>> condition) {
+        return all(type).stream().filter(condition).toList();
+    }
+
+    /** Returns the last event of a type that meets a condition. */
+    public <F extends Fact> Optional<Event<F>> last(Class<F> type, Predicate<Event<F>> condition) {
+        List<Event<F>> candidates = all(type);
+        for (int i = candidates.size() - 1; i >= 0; i--) {
+            if (condition.test(candidates.get(i))) {
+                return Optional.of(candidates.get(i));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the events of a type by node. */
+    public <F extends Fact> Map<String, List<Event<F>>> byNode(Class<F> type) {
+        Map<String, List<Event<F>>> groups = new LinkedHashMap<>();
+        all(type).forEach(event -> groups.computeIfAbsent(event.node(), node -> new ArrayList<>())
+                .add(event));
+        return groups;
+    }
+
+    /** Returns when the faults ended; {@link Long#MAX_VALUE} if they have not. */
+    public long healedAt() {
+        return last(Incident.Healed.class, event -> true).map(Event::end).orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns when the last node was upgraded; 0 if none was. */
+    public long upgradedAt() {
+        return last(Incident.Upgraded.class, event -> true).map(Event::end).orElse(0L);
+    }
+
+    /** Returns whether a node's process ended in an interval. */
+    public boolean stopped(String node, long from, long to) {
+        return last(Incident.Stopped.class, stop -> stop.node().equals(node) && stop.overlaps(from, to))
+                .isPresent();
+    }
+
+    /** Returns whether a node lost power in an interval. */
+    public boolean lostPower(String node, long from, long to) {
+        return last(
+                        Incident.Stopped.class,
+                        stop -> stop.node().equals(node)
+                                && stop.fact().cause() == Incident.Cause.POWER_LOSS
+                                && stop.overlaps(from, to))
+                .isPresent();
+    }
+
+    /** Returns whether a node had a fault of a kind in an interval. */
+    public boolean had(FaultKind kind, String node, long from, long to) {
+        return last(
+                        Incident.Fault.class,
+                        fault -> fault.fact().kind() == kind
+                                && fault.fact().nodes().contains(node)
+                                && fault.overlaps(from, to))
+                .isPresent();
+    }
+}

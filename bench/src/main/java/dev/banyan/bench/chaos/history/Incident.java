@@ -1,0 +1,63 @@
+package dev.banyan.bench.chaos.history;
+
+import java.util.List;
+
+/** Something that happened to the nodes. */
+public sealed interface Incident extends Fact {
+    /** A fault, from its injection to its repair. */
+    record Fault(FaultKind kind, List<String> nodes, String detail) implements Incident {
+        public Fault {
+            nodes = List.copyOf(nodes);
+        }
+
+        @Override
+        public String text() {
+            return "fault " + kind + " on " + String.join(", ", nodes) + (detail.isEmpty() ? "" : ": " + detail);
+        }
+    }
+
+    /** Why a process ended. */
+    enum Cause {
+        SIGTERM,
+        SIGKILL,
+        POWER_LOSS,
+        /** It exited, failed to start or ignored SIGTERM, which no fault asked for. */
+        UNEXPECTED
+    }
+
+    /** The end of a node's process. */
+    record Stopped(Cause cause, String detail) implements Incident {
+        @Override
+        public String text() {
+            return "stopped: " + cause + detail;
+        }
+    }
+
+    /** The replacement of a node's build, between a stop and a start. */
+    record Upgraded() implements Incident {
+        @Override
+        public String text() {
+            return "upgraded";
+        }
+    }
+
+    /**
+     * A file that the run has damaged.
+     *
+     * @param file identifies the file and the content that it had, under any of its names
+     */
+    record Corrupted(String path, String file) implements Incident {
+        @Override
+        public String text() {
+            return "corrupted " + path;
+        }
+    }
+
+    /** The end of all faults and workloads. From here on, the nodes must converge. */
+    record Healed() implements Incident {
+        @Override
+        public String text() {
+            return "all faults have ended";
+        }
+    }
+}

@@ -1,0 +1,175 @@
+package dev.banyan.bench.chaos.history;
+
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Something that an application or operator saw on a node. */
+public sealed interface Observation extends Fact {
+    /** The version of a name on a node. */
+    sealed interface Held extends Observation {
+        String name();
+
+        Copy copy();
+    }
+
+    /** The content of a name in the receive directory. It is recorded when it changes, and after each command. */
+    record Read(String name, Copy copy) implements Held {
+        @Override
+        public String text() {
+            return name + " is " + copy;
+        }
+    }
+
+    /** An image that the node's mirror has served completely. */
+    record Pulled(String name, Copy copy) implements Held {
+        @Override
+        public String text() {
+            return "pulled " + name + ": " + copy;
+        }
+    }
+
+    /** The deletion of a received file by the application. */
+    record Consumed(String name) implements Observation {
+        @Override
+        public String text() {
+            return "the application deleted " + name;
+        }
+    }
+
+    /**
+     * A run of the hook, at the time when its log line was read.
+     *
+     * @param digest the value of {@code BANYAN_DIGEST}
+     * @param version the version that the hook found
+     */
+    record HookRan(String name, String digest, int version) implements Observation {
+        @Override
+        public String text() {
+            return "hook ran for " + name + " v" + version;
+        }
+    }
+
+    /** An event of a subscription. */
+    sealed interface Subscription extends Observation {
+        /** Returns the number of the subscription, which is unique in the run. */
+        long id();
+    }
+
+    /** How a subscription starts. */
+    enum Start {
+        LATEST,
+        /** At the position of the node's durable name. */
+        NAME,
+        EARLIEST
+    }
+
+    /** The request for a subscription. */
+    record Opened(long id, String topic, Start start) implements Subscription {
+        @Override
+        public String text() {
+            return "subscription " + id + " to " + topic + " requested from " + start;
+        }
+    }
+
+    /** A subscription's notices without details. */
+    enum Signal {
+        READY,
+        INTERRUPTED,
+        REPLAYED,
+        CLOSED
+    }
+
+    /** A notice to a subscriber, or the end of its connection. */
+    record Notified(long id, Signal signal) implements Subscription {
+        @Override
+        public String text() {
+            return "subscription " + id + ": " + signal;
+        }
+    }
+
+    /**
+     * A message.
+     *
+     * @param batch of the message; -1 if its content is not that of any message
+     * @param index its position in the batch
+     */
+    record Delivered(long id, String publisher, long number, long batch, int index) implements Subscription {
+        @Override
+        public String text() {
+            return "subscription " + id + ": message " + number + " of " + publisher
+                    + (batch < 0 ? " with unknown content" : " (batch " + batch + ")");
+        }
+    }
+
+    /** A notice that the numbers {@code from} to {@code to} of a publisher are missing. */
+    record Gap(long id, String publisher, long from, long to, String cause) implements Subscription {
+        @Override
+        public String text() {
+            return "subscription " + id + ": gap " + from + " to " + to + " of " + publisher + " (" + cause + ")";
+        }
+    }
+
+    /** The node's replica of the state table. */
+    record Table(Map<String, Long> values) implements Observation {
+        @Override
+        public String text() {
+            return "state is " + new TreeMap<>(values);
+        }
+    }
+
+    /** A run of the node's responder. */
+    record Responded(String question) implements Observation {
+        @Override
+        public String text() {
+            return "responded to " + question;
+        }
+    }
+
+    /**
+     * The node's view of its cluster.
+     *
+     * @param problem why its health check fails; empty if it passes
+     */
+    record View(String problem, String root, Set<String> members, Set<String> revoked) implements Observation {
+        @Override
+        public String text() {
+            return (problem.isEmpty() ? "healthy" : problem) + "; root " + root + ", members " + new TreeSet<>(members)
+                    + ", revoked " + new TreeSet<>(revoked);
+        }
+    }
+
+    /** A member in the status of a deployment. */
+    record Target(String state, String versionId, String detail) {
+        @Override
+        public String toString() {
+            return state + (detail.isEmpty() ? "" : " (" + detail + ")");
+        }
+    }
+
+    /** The status of a deployment. */
+    record Rollout(String name, String generation, String state, Map<String, Target> members) implements Observation {
+        @Override
+        public String text() {
+            return "deployment " + name + " is at " + generation + ", " + state + ": " + new TreeMap<>(members);
+        }
+    }
+
+    /** The resources that the node's process uses. */
+    record Usage(Map<Resource, Long> amounts) implements Observation {
+        @Override
+        public String text() {
+            return "uses " + new TreeMap<>(amounts);
+        }
+    }
+
+    /** What a node must not leak. */
+    enum Resource {
+        HEAP_BYTES,
+        DIRECT_BYTES,
+        THREADS,
+        DESCRIPTORS,
+        DISK_BYTES
+    }
+}

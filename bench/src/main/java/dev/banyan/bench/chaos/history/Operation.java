@@ -1,0 +1,222 @@
+package dev.banyan.bench.chaos.history;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** A command or request of a client, with its result. */
+public sealed interface Operation extends Fact {
+    Feature feature();
+
+    Result result();
+
+    /** An operation that replaces the version of a name on other members. */
+    sealed interface Write extends Operation {
+        String name();
+
+        /** Returns the version, which is positive and is written only once under this name. */
+        int version();
+
+        /** Returns whether the node is known to have begun the write before the operation ended. */
+        boolean begun();
+
+        /** Returns the members that were reported to have the version. */
+        List<String> confirmed();
+    }
+
+    /**
+     * {@code banyan send}.
+     *
+     * @param members the number of recipients in the command's report
+     * @param verified how many of them it reports as verified
+     */
+    record Sent(
+            Feature feature,
+            String name,
+            int version,
+            Result result,
+            boolean begun,
+            int members,
+            int verified,
+            List<String> confirmed)
+            implements Write {
+        @Override
+        public String text() {
+            return "send " + name + " v" + version + ": " + result + "; " + verified + " of " + members + " verified "
+                    + confirmed;
+        }
+    }
+
+    /** {@code banyan image push}. */
+    record Pushed(String name, int version, Result result, List<String> confirmed) implements Write {
+        @Override
+        public Feature feature() {
+            return Feature.IMAGE;
+        }
+
+        @Override
+        public boolean begun() {
+            return result.succeeded();
+        }
+
+        @Override
+        public String text() {
+            return "image push " + name + " v" + version + ": " + result + "; ready " + confirmed;
+        }
+    }
+
+    /**
+     * {@code banyan deploy}.
+     *
+     * @param targets the members that match the selector
+     * @param broken whether the version's hook fails
+     * @param current the members that the command reports as current
+     */
+    record Deployed(
+            String name, int version, String selector, List<String> targets, boolean broken, Result result, List<String> current)
+            implements Operation {
+        @Override
+        public Feature feature() {
+            return Feature.DEPLOY;
+        }
+
+        @Override
+        public String text() {
+            return "deploy " + name + " v" + version + (broken ? " (broken)" : "") + " --where " + selector + ": "
+                    + result + "; current " + current;
+        }
+    }
+
+    /**
+     * {@code banyan rollback}.
+     *
+     * @param current the version ID of each member that the command reports as current
+     */
+    record RolledBack(String name, Result result, Map<String, String> current) implements Operation {
+        @Override
+        public Feature feature() {
+            return Feature.ROLLBACK;
+        }
+
+        @Override
+        public String text() {
+            return "rollback " + name + ": " + result + "; current " + new TreeSet<>(current.keySet());
+        }
+    }
+
+    /**
+     * {@code banyan get}, or the request behind it.
+     *
+     * @param version the only correct version
+     * @param output what the client was left with
+     * @param stored whether the node must have it in its cache
+     */
+    record Downloaded(String request, int version, boolean stored, Result result, Copy output) implements Operation {
+        @Override
+        public Feature feature() {
+            return Feature.DOWNLOAD;
+        }
+
+        @Override
+        public String text() {
+            return request + ", expecting v" + version + ": " + result + "; got " + output;
+        }
+    }
+
+    /** The acknowledgement level of a publisher. */
+    enum Ack {
+        SENT,
+        ALL,
+        STORED
+    }
+
+    /**
+     * Consecutive messages of one publisher.
+     *
+     * @param batch unique in the run; each message carries it with its index
+     * @param firstNumber the number of the first message
+     * @param acknowledged how many of the first messages were acknowledged
+     * @param members for {@link Ack#ALL}, the number of members in each receipt
+     */
+    record Published(
+            Feature feature,
+            String topic,
+            long batch,
+            int count,
+            Ack ack,
+            Result result,
+            long firstNumber,
+            int acknowledged,
+            List<Integer> members)
+            implements Operation {
+        @Override
+        public String text() {
+            return "publish batch " + batch + " on " + topic + " with ack " + ack + ": " + result + "; " + acknowledged
+                    + " of " + count + " acknowledged" + (members.isEmpty() ? "" : " by members " + members);
+        }
+    }
+
+    /** A write of the node's state value. Values increase throughout the run. */
+    record Put(long value, Result result) implements Operation {
+        @Override
+        public Feature feature() {
+            return Feature.STATE;
+        }
+
+        @Override
+        public String text() {
+            return "state put " + value + ": " + result;
+        }
+    }
+
+    /**
+     * A query, to which each member responds with its name and the question.
+     *
+     * @param others the members that the result names as having no response
+     */
+    record Asked(String question, Result result, Map<String, String> answers, Set<String> others)
+            implements Operation {
+        @Override
+        public Feature feature() {
+            return Feature.QUERY;
+        }
+
+        @Override
+        public String text() {
+            return "ask " + question + ": " + result + "; responses " + new TreeMap<>(answers) + ", none from "
+                    + new TreeSet<>(others);
+        }
+    }
+
+    /** {@code banyan join} on a new machine. */
+    record Joined(Result result) implements Operation {
+        @Override
+        public Feature feature() {
+            return Feature.JOIN;
+        }
+
+        @Override
+        public String text() {
+            return "join: " + result;
+        }
+    }
+
+    /**
+     * {@code banyan revoke}.
+     *
+     * @param everywhere whether all other nodes were reported to enforce it
+     */
+    record Revoked(String name, Result result, boolean everywhere) implements Operation {
+        @Override
+        public Feature feature() {
+            return Feature.REVOKE;
+        }
+
+        @Override
+        public String text() {
+            return "revoke " + name + ": " + result + (everywhere ? "; all nodes confirmed" : "");
+        }
+    }
+}

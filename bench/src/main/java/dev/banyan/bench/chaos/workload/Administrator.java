@@ -1,0 +1,89 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Period;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Operation;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
+
+/** Joins a new machine, lets it run, revokes it, and watches it for a while longer. Also observes the membership. */
+final class Administrator implements Workload {
+    private static final Duration STAY = Duration.ofSeconds(10);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
+
+    private final Clients clients;
+    private final Period period;
+    private int guests;
+
+    Administrator(Clients clients, Period period) {
+        this.clients = clients;
+        this.period = period;
+    }
+
+    @Override
+    public Duration pause() {
+        return RETRY;
+    }
+
+    @Override
+    public void step() throws IOException {
+        Cluster cluster = clients.cluster();
+        if (!cluster.issuer().serving()) {
+            return;
+        }
+        Node guest = cluster.newGuest("guest-" + ++guests);
+        long start = clients.recorder().now();
+        Reply joined = cluster.join(guest);
+        clients.recorder().add(start, guest.name(), new Operation.Joined(joined.result()));
+        if (joined.result().succeeded() && period.continuesAfter(Duration.ZERO)) {
+            guest.start();
+            period.continuesAfter(STAY);
+            while (period.continuesAfter(Duration.ZERO) && !revoke(guest)) {
+                period.continuesAfter(RETRY);
+            }
+            period.continuesAfter(STAY);
+        }
+        cluster.dismiss(guest);
+        period.continuesAfter(joined.result().succeeded() ? BETWEEN_GUESTS : Duration.ZERO);
+    }
+
+    private boolean revoke(Node guest) {
+        Node issuer = clients.cluster().issuer();
+        long start = clients.recorder().now();
+        Reply reply = issuer.command(Clients.COMMAND_TIMEOUT, "revoke", guest.name(), "--timeout", "15s", "--json");
+        boolean everywhere =
+                reply.json().path("confirmed").asInt() >= clients.cluster().nodes().size() - 1;
+        clients.recorder().add(start, issuer.name(), new Operation.Revoked(guest.name(), reply.result(), everywhere));
+        return reply.result().succeeded();
+    }
+
+    @Override
+    public void observe() {
+        for (Node node : clients.cluster().nodes()) {
+            long start = clients.recorder().now();
+            Observation.View view = view(node);
+            clients.recorder().add(start, node.name(), view);
+        }
+    }
+
+    /** Returns what a node reports about its cluster. */
+    static Observation.View view(Node node) {
+        Reply health = node.admin().get("/health");
+        JsonNode status = node.admin().get("/v1/status").json();
+        return new Observation.View(
+                health.result().succeeded() ? "" : health.result().toString(),
+                status.path("place").path("root").asText(),
+                names(node.admin().get("/v1/members").json().path("members")),
+                names(node.admin().get("/v1/revocations").json()));
+    }
+
+    private static Set<String> names(JsonNode list) {
+        return Set.copyOf(list.findValuesAsText("name"));
+    }
+}

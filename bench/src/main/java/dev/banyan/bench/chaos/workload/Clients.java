@@ -1,0 +1,50 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Recorder;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Stream;
+import java.util.stream.StreamSupport;
+
+/**
+ * What a workload needs.
+ *
+ * @param random belongs to this workload alone
+ */
+record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Random random) {
+    /** An operator gives up on a command after this time. */
+    static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
+
+    /** The last operations must succeed, even on a busy machine. */
+    static final Duration LAST_COMMAND_TIMEOUT = Duration.ofMinutes(3);
+
+    /** Returns a random one of the nodes that run. It may be paused or cut off, which a client cannot know. */
+    Optional<Node> any(List<Node> nodes) {
+        List<Node> serving = nodes.stream().filter(Node::serving).toList();
+        return serving.isEmpty() ? Optional.empty() : Optional.of(oneOf(serving));
+    }
+
+    <T> T oneOf(List<T> items) {
+        return items.get(random.nextInt(items.size()));
+    }
+
+    boolean oneIn(int count) {
+        return random.nextInt(count) == 0;
+    }
+
+    static Stream<JsonNode> elements(JsonNode array) {
+        return StreamSupport.stream(array.spliterator(), false);
+    }
+
+    /** Returns the members of a report that are in a state. */
+    static Stream<JsonNode> members(Reply report, String state) {
+        return elements(report.json().path("members"))
+                .filter(member -> member.path("state").asText().equals(state));
+    }
+}

@@ -1,0 +1,162 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.cluster.StoredFiles;
+import dev.banyan.bench.chaos.history.Copy;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The versions of a file or directory, which are computed and not stored. The first line of a file, or of a directory's
+ * {@code VERSION}, names the version. Successive versions share most of their bytes, so deltas and patches apply.
+ *
+ * @param bytes the size of the file, or of each large file of the directory; at least 1 KiB
+ */
+record Content(String name, int bytes, boolean directory) {
+    /** The hook fails for every version that is a multiple of this, if the name is that of the deployment. */
+    private static final int BROKEN_EVERY = 5;
+
+    private static final Pattern LABEL = Pattern.compile("\\S+ v(\\d{1,9})\\b");
+    private static final String LABEL_FILE = "VERSION";
+    private static final int LABEL_BYTES_MAX = 64;
+    private static final int EDITS = 3;
+
+    boolean broken(int version) {
+        return name.equals(Deployer.NAME) && version % BROKEN_EVERY == 0;
+    }
+
+    /** Returns the version that a first line names; {@link Copy#UNKNOWN} if it names none. */
+    static int versionOf(String label) {
+        Matcher matcher = LABEL.matcher(label);
+        return matcher.lookingAt() ? Integer.parseInt(matcher.group(1)) : Copy.UNKNOWN;
+    }
+
+    private static int versionOf(byte[] data) {
+        return versionOf(new String(data, 0, Math.min(data.length, LABEL_BYTES_MAX), StandardCharsets.ISO_8859_1));
+    }
+
+    /** Returns the bytes of a version of the file. */
+    byte[] file(int version) {
+        byte[] data = new byte[bytes];
+        new SplittableRandom(name.hashCode()).nextBytes(data);
+        SplittableRandom edits = new SplittableRandom(version);
+        byte[] edit = new byte[bytes / 100];
+        for (int i = 0; i < EDITS; i++) {
+            edits.nextBytes(edit);
+            System.arraycopy(edit, 0, data, edits.nextInt(bytes - edit.length), edit.length);
+        }
+        byte[] label = label(version);
+        System.arraycopy(label, 0, data, 0, label.length);
+        return data;
+    }
+
+    private byte[] label(int version) {
+        return (name + " v" + version + (broken(version) ? " broken" : "") + "\n").getBytes(StandardCharsets.US_ASCII);
+    }
+
+    /** One file changes with every version, one with every third, one never, and one has a new name each time. */
+    private Map<String, byte[]> tree(int version) {
+        return new TreeMap<>(Map.of(
+                LABEL_FILE,
+                label(version),
+                "bin/app",
+                new Content(name + "-app", bytes, false).file(version),
+                "lib/library",
+                new Content(name + "-library", bytes, false).file(1 + version / 3),
+                "lib/runtime",
+                new Content(name + "-runtime", bytes, false).file(1),
+                "notes/" + version,
+                label(version)));
+    }
+
+    /** Creates a version in a directory, and returns its path. */
+    Path write(Path parent, int version) throws IOException {
+        Path path = parent.resolve(name + "-" + version);
+        if (!directory) {
+            return Files.write(path, file(version));
+        }
+        for (Map.Entry<String, byte[]> entry : tree(version).entrySet()) {
+            Path file = path.resolve(entry.getKey());
+            Files.createDirectories(file.resolveSibling(""));
+            Files.write(file, entry.getValue());
+        }
+        return path;
+    }
+
+    /** Compares bytes with the version of the file that they claim to be. */
+    Copy judge(byte[] data) {
+        return judge(data, "");
+    }
+
+    private Copy judge(byte[] data, String identity) {
+        int version = versionOf(data);
+        return new Copy(
+                version, version == Copy.UNKNOWN ? List.of(unlabelled(data)) : defects(name, file(version), data, identity));
+    }
+
+    /** Reads a file or directory as an application would, and compares it with the version that it claims to be. */
+    Copy read(Path path) throws IOException {
+        if (!directory) {
+            try {
+                String identity = StoredFiles.identity(path);
+                return judge(Files.readAllBytes(path), identity);
+            } catch (NoSuchFileException e) {
+                return Copy.NONE;
+            }
+        }
+        if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            return Copy.NONE;
+        }
+        try {
+            return readTree(path.toRealPath());
+        } catch (NoSuchFileException e) {
+            return new Copy(Copy.UNKNOWN, List.of(new Copy.Defect(e.getFile() + " is missing", "")));
+        }
+    }
+
+    private Copy readTree(Path root) throws IOException {
+        byte[] label = Files.readAllBytes(root.resolve(LABEL_FILE));
+        int version = versionOf(label);
+        if (version == Copy.UNKNOWN) {
+            return new Copy(version, List.of(unlabelled(label)));
+        }
+        Map<String, byte[]> expected = tree(version);
+        TreeSet<String> found = new TreeSet<>();
+        StoredFiles.below(root).keySet().forEach(file -> found.add(root.relativize(file).toString()));
+        if (!found.equals(expected.keySet())) {
+            return new Copy(version, List.of(new Copy.Defect("it has the files " + found, "")));
+        }
+        List<Copy.Defect> defects = new ArrayList<>();
+        for (Map.Entry<String, byte[]> entry : expected.entrySet()) {
+            Path file = root.resolve(entry.getKey());
+            defects.addAll(defects(entry.getKey(), entry.getValue(), Files.readAllBytes(file), StoredFiles.identity(file)));
+        }
+        return new Copy(version, defects);
+    }
+
+    private static Copy.Defect unlabelled(byte[] data) {
+        return new Copy.Defect(data.length + " bytes without a version", "");
+    }
+
+    private static List<Copy.Defect> defects(String file, byte[] expected, byte[] data, String identity) {
+        int offset = Arrays.mismatch(expected, data);
+        return offset < 0
+                ? List.of()
+                : List.of(new Copy.Defect(
+                        file + " differs at byte " + offset + ", and has " + data.length + " of " + expected.length
+                                + " bytes",
+                        identity));
+    }
+}

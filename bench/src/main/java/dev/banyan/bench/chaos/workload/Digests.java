@@ -1,0 +1,20 @@
+package dev.banyan.bench.chaos.workload;
+
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.HexFormat;
+
+/** Digests in the notation of OCI, computed without the nodes' code. */
+final class Digests {
+    static final String PREFIX = "sha256:";
+
+    private Digests() {}
+
+    static String of(byte[] data) {
+        try {
+            return PREFIX + HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(data));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException("every Java has SHA-256", e);
+        }
+    }
+}

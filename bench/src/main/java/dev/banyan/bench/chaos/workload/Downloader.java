@@ -1,0 +1,149 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.chaos.history.Result;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Downloads files that change at the origin, and files for which the origin sends the wrong bytes. */
+final class Downloader implements Workload {
+    private static final int BYTES = 600 << 10;
+    private static final List<Content> FILES =
+            List.of(new Content("data-a", BYTES, false), new Content("data-b", BYTES, false));
+    private static final Content DAMAGED = new Content("damaged", BYTES / 4, false);
+    private static final Content KEPT = new Content("kept", BYTES, false);
+    private static final int CHANGE_ONE_IN = 20;
+    private static final int DAMAGED_ONE_IN = 12;
+    private static final int COMMAND_ONE_IN = 8;
+
+    private final Clients clients;
+    private final Origin origin;
+    private final Map<Content, Integer> versions = new HashMap<>();
+    /** The nodes that must have {@link #KEPT} in their caches. */
+    private final List<Node> keepers = new ArrayList<>();
+
+    /** Starts the origin, and has every node cache one file. */
+    Downloader(Clients clients) throws IOException {
+        this.clients = clients;
+        origin = new Origin(clients.cluster().clientAddress());
+        FILES.forEach(this::change);
+        change(KEPT);
+        for (Node node : clients.cluster().nodes()) {
+            if (fetch(node, KEPT, Optional.of(digest(KEPT)), false).succeeded()) {
+                keepers.add(node);
+            }
+        }
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public void step() throws IOException {
+        Optional<Node> node = clients.any(clients.cluster().nodes());
+        if (node.isEmpty()) {
+            return;
+        }
+        Content file = clients.oneIn(DAMAGED_ONE_IN) ? DAMAGED : clients.oneOf(FILES);
+        if (file.equals(DAMAGED) || clients.oneIn(CHANGE_ONE_IN)) {
+            change(file);
+        }
+        Optional<String> digest =
+                file.equals(DAMAGED) || clients.oneIn(3) ? Optional.of(digest(file)) : Optional.empty();
+        if (clients.oneIn(COMMAND_ONE_IN)) {
+            get(node.get(), file, digest, Clients.COMMAND_TIMEOUT);
+        } else {
+            fetch(node.get(), file, digest, false);
+        }
+    }
+
+    private void change(Content file) {
+        int version = versions.merge(file, 1, Integer::sum);
+        byte[] data = file.file(version);
+        if (file.equals(DAMAGED)) {
+            data[data.length / 2] ^= 1;
+        }
+        origin.put(file.name(), version, data);
+    }
+
+    private int version(Content file) {
+        return versions.getOrDefault(file, 1);
+    }
+
+    private String digest(Content file) {
+        return Digests.of(file.file(version(file)));
+    }
+
+    private Result fetch(Node node, Content file, Optional<String> digest, boolean stored) {
+        Map<String, Object> request = new HashMap<>(Map.of("url", origin.url(file.name())));
+        digest.ifPresent(value -> request.put("digest", value));
+        if (stored) {
+            request.put("onlyFromGroup", true);
+        }
+        long start = clients.recorder().now();
+        Result result;
+        Copy output = Copy.NONE;
+        try {
+            HttpResponse<byte[]> response = node.admin().download("/v1/fetch", request);
+            String from = response.headers().firstValue("Banyan-From").orElse("");
+            if (response.statusCode() != 200) {
+                result = Result.failure(new String(response.body(), StandardCharsets.UTF_8));
+            } else if (stored && !from.equals("STORE")) {
+                result = Result.failure("it came from " + from);
+            } else {
+                result = Result.SUCCESS;
+                output = file.judge(response.body());
+            }
+        } catch (IOException e) {
+            result = new Result(Result.UNKNOWN, String.valueOf(e.getMessage()));
+        }
+        String text = "POST /v1/fetch " + file.name() + (digest.isPresent() ? " with its digest" : "");
+        clients.recorder()
+                .add(start, node.name(), new Operation.Downloaded(text, version(file), stored, result, output));
+        return result;
+    }
+
+    private void get(Node node, Content file, Optional<String> digest, Duration timeout) throws IOException {
+        Path target = clients.cluster().scratch().resolve("download");
+        List<String> words = new ArrayList<>(List.of("get", origin.url(file.name()), "-o", target.toString()));
+        digest.ifPresent(value -> words.addAll(List.of("--digest", value)));
+        long start = clients.recorder().now();
+        Result result = node.command(timeout, words.toArray(String[]::new)).result();
+        String text = "get " + file.name() + (digest.isPresent() ? " --digest" : "");
+        clients.recorder()
+                .add(start, node.name(), new Operation.Downloaded(text, version(file), false, result, file.read(target)));
+        Files.deleteIfExists(target);
+    }
+
+    @Override
+    public void finish() throws IOException {
+        for (Node node : clients.cluster().nodes()) {
+            if (keepers.contains(node) && !mayBeEvicted()) {
+                fetch(node, KEPT, Optional.of(digest(KEPT)), true);
+            }
+            fetch(node, FILES.get(0), Optional.empty(), false);
+        }
+    }
+
+    /** Returns whether the versions so far could have filled half of a node's cache. */
+    private boolean mayBeEvicted() {
+        return versions.entrySet().stream()
+                        .mapToLong(entry -> (long) entry.getKey().bytes() * entry.getValue())
+                        .sum()
+                > Cluster.CACHE_BYTES / 2;
+    }
+}

@@ -1,0 +1,145 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Parallel;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.live.Wire;
+import java.io.IOException;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Pushes new images under one tag, and pulls the tag from each node's mirror. */
+final class ImagePusher implements Workload {
+    private static final String NAME = "image";
+    private static final String MANIFEST = "application/vnd.oci.image.manifest.v1+json";
+    private static final String LAYER = "application/vnd.oci.image.layer.v1.tar";
+    private static final Content BASE = new Content("base-layer", 100 << 10, false);
+    private static final Content TOP = new Content("top-layer", 200 << 10, false);
+
+    private final Clients clients;
+    private final Sources sources;
+    private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
+    private int version;
+
+    ImagePusher(Clients clients) {
+        this.clients = clients;
+        sources = new Sources(clients.cluster().scratch());
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofSeconds(12);
+    }
+
+    @Override
+    public void step() throws IOException {
+        Optional<Node> deployer = clients.any(clients.cluster().writers());
+        if (deployer.isPresent()) {
+            observe();
+            push(deployer.get(), Clients.COMMAND_TIMEOUT);
+        }
+    }
+
+    private void push(Node deployer, Duration timeout) throws IOException {
+        Path layout = sources.add(writeLayout(++version));
+        long start = clients.recorder().now();
+        Reply reply = deployer.command(
+                timeout, "image", "push", layout.toString(), "--tag", NAME + ":latest", "--where", Cluster.ALL, "--json");
+        List<String> ready = Clients.members(reply, "READY")
+                .map(member -> member.path("name").asText())
+                .toList();
+        clients.recorder().add(start, deployer.name(), new Operation.Pushed(NAME, version, reply.result(), ready));
+        observe();
+    }
+
+    private Path writeLayout(int number) throws IOException {
+        Path layout = sources.directory().resolve(NAME + "-" + number);
+        Path blobs = Files.createDirectories(layout.resolve("blobs/sha256"));
+        List<Map<String, Object>> layers = List.of(blob(blobs, LAYER, BASE.file(1)), blob(blobs, LAYER, TOP.file(number)));
+        List<String> layerDigests =
+                layers.stream().map(layer -> String.valueOf(layer.get("digest"))).toList();
+        byte[] config = json(
+                Map.<String, Object>of("architecture", "amd64", "os", "linux", "rootfs", Map.<String, Object>of("type", "layers", "diff_ids", layerDigests)));
+        byte[] manifest = json(Map.<String, Object>of(
+                "schemaVersion", 2,
+                "mediaType", MANIFEST,
+                "config", blob(blobs, "application/vnd.oci.image.config.v1+json", config),
+                "layers", layers));
+        versionsByDigest.put(Digests.of(manifest), number);
+        Files.write(layout.resolve("oci-layout"), json(Map.<String, Object>of("imageLayoutVersion", "1.0.0")));
+        Files.write(
+                layout.resolve("index.json"),
+                json(Map.<String, Object>of("schemaVersion", 2, "manifests", List.of(blob(blobs, MANIFEST, manifest)))));
+        return layout;
+    }
+
+    /** Writes a blob, and returns its descriptor. */
+    private static Map<String, Object> blob(Path blobs, String type, byte[] data) throws IOException {
+        String digest = Digests.of(data);
+        Files.write(blobs.resolve(digest.substring(Digests.PREFIX.length())), data);
+        return Map.<String, Object>of("mediaType", type, "digest", digest, "size", data.length);
+    }
+
+    private static byte[] json(Map<String, ?> value) {
+        return Wire.tree(value).toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void observe() {
+        Parallel.forEach(clients.cluster().nodes().stream().filter(Node::serving).toList(), node -> {
+            long start = clients.recorder().now();
+            pull(node).ifPresent(copy -> clients.recorder().add(start, node.name(), new Observation.Pulled(NAME, copy)));
+        });
+    }
+
+    /** Returns the image if all its parts arrive completely. A pull that fails promises nothing. */
+    private Optional<Copy> pull(Node node) {
+        Optional<byte[]> manifest = get(node, "manifests/latest");
+        if (manifest.isEmpty()) {
+            return Optional.empty();
+        }
+        int number = versionsByDigest.getOrDefault(Digests.of(manifest.get()), Copy.UNKNOWN);
+        if (number == Copy.UNKNOWN) {
+            return Optional.of(new Copy(number, List.of(new Copy.Defect("nobody has pushed this manifest", ""))));
+        }
+        JsonNode parts = Reply.parse(new String(manifest.get(), StandardCharsets.UTF_8));
+        List<Copy.Defect> defects = new ArrayList<>();
+        for (String digest : parts.findValuesAsText("digest")) {
+            Optional<byte[]> blob = get(node, "blobs/" + digest);
+            if (blob.isEmpty()) {
+                return Optional.empty();
+            }
+            if (!Digests.of(blob.get()).equals(digest)) {
+                defects.add(new Copy.Defect("the blob " + digest + " has other content", ""));
+            }
+        }
+        return Optional.of(new Copy(number, defects));
+    }
+
+    private static Optional<byte[]> get(Node node, String path) {
+        try {
+            HttpResponse<byte[]> response = node.admin().pull("/v2/" + NAME + "/" + path, MANIFEST);
+            return response.statusCode() == 200 ? Optional.of(response.body()) : Optional.empty();
+        } catch (IOException e) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void finish() throws IOException {
+        push(clients.oneOf(clients.cluster().writers()), Clients.LAST_COMMAND_TIMEOUT);
+    }
+}

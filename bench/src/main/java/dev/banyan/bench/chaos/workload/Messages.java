@@ -1,0 +1,34 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.history.Observation;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** The texts of topic messages. Each names its batch and index, from which its other bytes follow. */
+final class Messages {
+    private static final Pattern HEAD = Pattern.compile("m (\\d{1,18}) (\\d{1,9}) ");
+    private static final int LARGE_ONE_IN = 97;
+    /** Makes a message of several frames. */
+    private static final int LARGE_REPEATS = 8_000;
+
+    private Messages() {}
+
+    /** Returns a message of one line. */
+    static String text(long batch, int index) {
+        boolean large = index == 0 && batch % LARGE_ONE_IN == 0;
+        return ("m " + batch + " " + index + " ").repeat(large ? LARGE_REPEATS : 4) + "end";
+    }
+
+    /** Identifies a message that a subscription has received. */
+    static Observation.Delivered delivered(long subscription, String publisher, long number, String text) {
+        Matcher head = HEAD.matcher(text);
+        if (head.lookingAt()) {
+            long batch = Long.parseLong(head.group(1));
+            int index = Integer.parseInt(head.group(2));
+            if (text.equals(text(batch, index))) {
+                return new Observation.Delivered(subscription, publisher, number, batch, index);
+            }
+        }
+        return new Observation.Delivered(subscription, publisher, number, -1, 0);
+    }
+}

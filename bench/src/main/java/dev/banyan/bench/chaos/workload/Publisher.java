@@ -1,0 +1,184 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.AdminClient;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.chaos.history.Operation.Ack;
+import dev.banyan.bench.chaos.history.Result;
+import dev.banyan.bench.live.Pause;
+import java.io.IOException;
+import java.net.http.WebSocket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+
+/** Publishes batches of messages from changing nodes: over a WebSocket, with the command, or by POST. */
+final class Publisher implements Workload {
+    private static final int COPIES = 2;
+    private static final int COMMAND_ONE_IN = 30;
+    private static final Duration INTERVAL = Duration.ofMillis(250);
+
+    /**
+     * What a publisher does.
+     *
+     * @param countMax the most messages of one batch, and so of one connection
+     */
+    record Style(Feature feature, String topic, List<Ack> acks, int countMax) {}
+
+    /** The result of a batch, with one receipt for each acknowledged message if the level has receipts. */
+    private record Receipts(Result result, long firstNumber, int acknowledged, List<JsonNode> each) {}
+
+    private final Clients clients;
+    private final Style style;
+    private final AtomicLong batches;
+
+    /** @param batches numbers the batches of all publishers */
+    Publisher(Clients clients, Style style, AtomicLong batches) {
+        this.clients = clients;
+        this.style = style;
+        this.batches = batches;
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public void step() {
+        Optional<Node> node = clients.any(clients.cluster().nodes());
+        if (node.isPresent()) {
+            publish(node.get(), 1 + clients.random().nextInt(style.countMax()));
+        }
+    }
+
+    @Override
+    public void finish() {
+        publish(clients.oneOf(clients.cluster().nodes()), 1);
+    }
+
+    private void publish(Node node, int wanted) {
+        Ack ack = clients.oneOf(style.acks());
+        long batch = batches.incrementAndGet();
+        boolean command = clients.oneIn(COMMAND_ONE_IN);
+        boolean post = !command && ack == Ack.STORED && clients.oneIn(2);
+        int count = command || post ? 1 : wanted;
+        long start = clients.recorder().now();
+        Receipts receipts = command ? byCommand(node, ack, batch) : post ? byPost(node, batch) : bySocket(node, ack, batch, count);
+        List<Integer> members = ack == Ack.ALL
+                ? receipts.each().stream().map(each -> each.path("members").asInt()).toList()
+                : List.of();
+        clients.recorder()
+                .add(
+                        start,
+                        node.name(),
+                        new Operation.Published(
+                                style.feature(),
+                                style.topic(),
+                                batch,
+                                count,
+                                ack,
+                                receipts.result(),
+                                receipts.firstNumber(),
+                                receipts.acknowledged(),
+                                members));
+    }
+
+    private Receipts byCommand(Node node, Ack ack, long batch) {
+        List<String> words =
+                new ArrayList<>(List.of("publish", style.topic(), Messages.text(batch, 0), "--ack", level(ack), "--json"));
+        if (ack == Ack.STORED) {
+            words.addAll(List.of("--copies", Integer.toString(COPIES)));
+        }
+        Reply reply = node.command(Clients.COMMAND_TIMEOUT, words.toArray(String[]::new));
+        return new Receipts(reply.result(), 1, reply.result().succeeded() ? 1 : 0, List.of(reply.json()));
+    }
+
+    private Receipts byPost(Node node, long batch) {
+        String text = Messages.text(batch, 0);
+        Reply reply = node.admin()
+                .post(path("batch", Ack.STORED), Map.of("messages", List.of(Map.of("value", text))));
+        return new Receipts(
+                reply.result(), reply.json().path("number").asLong(), reply.result().succeeded() ? 1 : 0, List.of());
+    }
+
+    private Receipts bySocket(Node node, Ack ack, long batch, int count) {
+        Responses responses = new Responses();
+        Result result;
+        try {
+            WebSocket socket = node.admin().socket(path("publish", ack), responses);
+            try {
+                for (int i = 0; i < count; i++) {
+                    Pause.of(i == 0 ? Duration.ZERO : INTERVAL);
+                    byte[] message = Messages.text(batch, i).getBytes(StandardCharsets.US_ASCII);
+                    AdminClient.await(socket.sendBinary(ByteBuffer.wrap(message), true));
+                }
+                AdminClient.await(socket.sendText("{\"end\":true}", true));
+                result = AdminClient.await(responses.end);
+            } finally {
+                socket.abort();
+            }
+        } catch (IOException e) {
+            result = new Result(Result.UNKNOWN, String.valueOf(e.getMessage()));
+        }
+        List<JsonNode> receipts = List.copyOf(responses.receipts);
+        return new Receipts(result, 1, ack == Ack.SENT && result.succeeded() ? count : receipts.size(), receipts);
+    }
+
+    private String path(String resource, Ack ack) {
+        return "/v1/topics/" + style.topic() + "/" + resource + "?ack=" + level(ack)
+                + (ack == Ack.STORED ? "&copies=" + COPIES : "");
+    }
+
+    private static String level(Ack ack) {
+        return ack.name().toLowerCase(Locale.ROOT);
+    }
+
+    /** Collects what the node sends on a WebSocket. */
+    private static final class Responses implements WebSocket.Listener {
+        final List<JsonNode> receipts = new CopyOnWriteArrayList<>();
+        final CompletableFuture<Result> end = new CompletableFuture<>();
+        private final StringBuilder text = new StringBuilder();
+
+        @Override
+        public @Nullable CompletionStage<?> onText(WebSocket socket, CharSequence part, boolean last) {
+            text.append(part);
+            if (last) {
+                JsonNode response = Reply.parse(text.toString());
+                text.setLength(0);
+                response.path("receipts").forEach(receipts::add);
+                if (response.hasNonNull("error")) {
+                    end.complete(Result.failure(response.path("error").asText()));
+                } else if (response.hasNonNull("published")) {
+                    end.complete(Result.SUCCESS);
+                }
+            }
+            socket.request(1);
+            return null;
+        }
+
+        @Override
+        public @Nullable CompletionStage<?> onClose(WebSocket socket, int status, String reason) {
+            end.completeExceptionally(new IOException("the node closed the connection"));
+            return null;
+        }
+
+        @Override
+        public void onError(WebSocket socket, Throwable error) {
+            end.completeExceptionally(error);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.chaos.history.Recorder;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Sends queries to all members. */
+final class QueryClient implements Workload {
+    private static final String QUESTIONS = "/v1/questions/echo";
+    /** Long enough for a query to be retried. */
+    private static final int WITHIN_MILLIS = 5_000;
+
+    private final Clients clients;
+    private long questions;
+
+    QueryClient(Clients clients) {
+        this.clients = clients;
+    }
+
+    /** Responds to the queries that a node receives, until the node ends the stream. */
+    static void respond(Node node, Recorder recorder) {
+        Lines.follow(node, QUESTIONS, query -> {
+            String question = query.path("question").asText();
+            recorder.add(node.name(), new Observation.Responded(question));
+            node.admin().post("/v1/answers", Map.of("id", query.path("id").asText(), "answer", node.name() + " " + question));
+            return true;
+        });
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofSeconds(5);
+    }
+
+    @Override
+    public void step() {
+        clients.any(clients.cluster().nodes()).ifPresent(this::ask);
+    }
+
+    @Override
+    public void observe() {
+        step();
+    }
+
+    private void ask(Node node) {
+        String question = "q" + ++questions;
+        long start = clients.recorder().now();
+        Reply reply = node.admin().post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
+        JsonNode report = reply.json();
+        Map<String, String> answers = new TreeMap<>();
+        report.path("answers").properties().forEach(answer -> answers.put(answer.getKey(), answer.getValue().asText()));
+        Set<String> others = new TreeSet<>();
+        report.path("without").forEach(member -> others.add(member.asText()));
+        report.path("silent").forEach(member -> others.add(member.asText()));
+        clients.recorder().add(start, node.name(), new Operation.Asked(question, reply.result(), answers, others));
+    }
+}

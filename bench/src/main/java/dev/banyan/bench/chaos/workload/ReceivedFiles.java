@@ -1,0 +1,128 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Recorder;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/** The application on every node: it reads the received names and the hook's log. Thread-safe. */
+final class ReceivedFiles {
+    private static final int HOOK_FIELDS = 3;
+
+    /** What the application on one node has seen. It is guarded by the node's disk. */
+    private static final class Seen {
+        final Map<String, String> stamps = new HashMap<>();
+        long hookBytes;
+    }
+
+    private final Cluster cluster;
+    private final Recorder recorder;
+    private final List<Content> watched = new CopyOnWriteArrayList<>();
+    private final Map<String, Seen> seen = new ConcurrentHashMap<>();
+
+    ReceivedFiles(Cluster cluster, Recorder recorder) {
+        this.cluster = cluster;
+        this.recorder = recorder;
+    }
+
+    void watch(Content content) {
+        watched.add(content);
+    }
+
+    void forget(Content content) {
+        watched.remove(content);
+    }
+
+    /** Records the hook runs, and the names that have changed or whose node has restarted. */
+    void poll() throws IOException {
+        for (Node node : cluster.withGuest()) {
+            for (Content content : watched) {
+                read(node, content, false);
+            }
+        }
+    }
+
+    /** Records a name on all nodes, whether or not it has changed. */
+    void read(Content content) throws IOException {
+        for (Node node : cluster.withGuest()) {
+            read(node, content, true);
+        }
+    }
+
+    /** Deletes a received file durably, as an application does that has processed it. */
+    void consume(Node node, Content content) throws IOException {
+        node.disk().use(() -> {
+            long start = recorder.now();
+            if (Files.deleteIfExists(node.received().resolve(content.name()))) {
+                try (FileChannel directory = FileChannel.open(node.received())) {
+                    directory.force(true);
+                }
+                recorder.add(start, node.name(), new Observation.Consumed(content.name()));
+            }
+            return content;
+        });
+    }
+
+    private void read(Node node, Content content, boolean always) throws IOException {
+        node.disk().use(() -> {
+            Seen state = seen.computeIfAbsent(node.name(), name -> new Seen());
+            readHookLog(node, state);
+            Path path = node.received().resolve(content.name());
+            long start = recorder.now();
+            String stamp = stamp(node, path);
+            String read = always ? "" : state.stamps.getOrDefault(content.name(), "");
+            while (!stamp.equals(read)) {
+                read = stamp;
+                Copy copy = content.read(path);
+                stamp = stamp(node, path);
+                // A copy that was replaced during the read may have been pruned meanwhile.
+                if (copy.intact() || stamp.equals(read)) {
+                    recorder.add(start, node.name(), new Observation.Read(content.name(), copy));
+                    state.stamps.put(content.name(), read);
+                }
+            }
+            return state;
+        });
+    }
+
+    private static String stamp(Node node, Path path) throws IOException {
+        try {
+            return node.pid() + " " + Files.readAttributes(path, "unix:ino,size,ctime", LinkOption.NOFOLLOW_LINKS);
+        } catch (NoSuchFileException e) {
+            return "absent";
+        }
+    }
+
+    private void readHookLog(Node node, Seen state) throws IOException {
+        long added = node.hookLog().toFile().length() - state.hookBytes;
+        if (added <= 0) {
+            return;
+        }
+        ByteBuffer buffer = ByteBuffer.allocate(Math.toIntExact(added));
+        try (FileChannel log = FileChannel.open(node.hookLog())) {
+            log.read(buffer, state.hookBytes);
+        }
+        String text = new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1);
+        String complete = text.substring(0, text.lastIndexOf('\n') + 1);
+        state.hookBytes += complete.length();
+        complete.lines()
+                .map(line -> line.split(" ", HOOK_FIELDS))
+                .filter(fields -> fields.length == HOOK_FIELDS)
+                .forEach(fields -> recorder.add(
+                        node.name(), new Observation.HookRan(fields[0], fields[1], Content.versionOf(fields[2]))));
+    }
+}

@@ -1,0 +1,120 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Operation;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+
+/** Sends new versions of a few names from changing sources, and single files that the recipients delete. */
+final class Sender implements Workload {
+    private static final Content SMALL = new Content("config", 4 << 10, false);
+    private static final Content DIRECTORY = new Content("site", 128 << 10, true);
+    /** Large enough for a patch. */
+    private static final Content LARGE = new Content("model", 1_500 << 10, false);
+
+    private static final int INBOX_BYTES = 400 << 10;
+    /** They are watched for as long as their transfers can be on offer. */
+    private static final int INBOX_FILES_MAX = 40;
+
+    /** Stretches a transfer to seconds, so that faults interrupt it. */
+    private static final String SLOW = "4mbit";
+
+    private final Clients clients;
+    private final Deque<Content> inbox = new ArrayDeque<>();
+    private final Sources sources;
+
+    private int version;
+
+    Sender(Clients clients) {
+        this.clients = clients;
+        sources = new Sources(clients.cluster().scratch());
+        List.of(SMALL, DIRECTORY, LARGE).forEach(clients.files()::watch);
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofSeconds(2);
+    }
+
+    @Override
+    public void step() throws IOException {
+        Optional<Node> source = clients.any(clients.cluster().writers());
+        if (source.isEmpty()) {
+            return;
+        }
+        switch (version % 4) {
+            case 0 -> send(source.get(), LARGE, Clients.COMMAND_TIMEOUT);
+            case 1 -> send(source.get(), DIRECTORY, Clients.COMMAND_TIMEOUT);
+            case 2 -> send(source.get(), SMALL, Clients.COMMAND_TIMEOUT);
+            default -> sendToInbox(source.get());
+        }
+    }
+
+    private void sendToInbox(Node source) throws IOException {
+        Content file = new Content("inbox-" + version, INBOX_BYTES, false);
+        clients.files().watch(file);
+        inbox.add(file);
+        List<String> confirmed = send(source, file, Clients.COMMAND_TIMEOUT);
+        for (Node node : clients.cluster().nodes()) {
+            if (confirmed.contains(node.name())) {
+                clients.files().consume(node, file);
+            }
+        }
+        if (inbox.size() > INBOX_FILES_MAX) {
+            Content oldest = inbox.remove();
+            clients.files().forget(oldest);
+            for (Node node : clients.cluster().nodes()) {
+                clients.files().consume(node, oldest);
+            }
+        }
+    }
+
+    /** Returns the members that the source reports as verified. */
+    private List<String> send(Node source, Content content, Duration timeout) throws IOException {
+        Path path = sources.add(content.write(sources.directory(), ++version));
+        List<String> words = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
+        if (clients.oneIn(2)) {
+            words.addAll(List.of("--limit", SLOW));
+        }
+        long start = clients.recorder().now();
+        Reply reply = source.command(timeout, words.toArray(String[]::new));
+        JsonNode report = reply.json();
+        List<String> confirmed = report.has("id")
+                ? Clients.members(source.admin().get("/v1/transfers/" + report.path("id").asText() + "/members"), "VERIFIED")
+                        .map(member -> member.path("member").asText())
+                        .toList()
+                : List.of();
+        boolean patched = content.equals(LARGE) && clients.cluster().features().contains(Feature.PATCH);
+        clients.recorder()
+                .add(
+                        start,
+                        source.name(),
+                        new Operation.Sent(
+                                patched ? Feature.PATCH : Feature.SEND,
+                                content.name(),
+                                version,
+                                reply.result(),
+                                report.has("id"),
+                                report.path("members").asInt(),
+                                report.path("verified").asInt(),
+                                confirmed));
+        clients.files().read(content);
+        return confirmed;
+    }
+
+    @Override
+    public void finish() throws IOException {
+        for (Content content : List.of(SMALL, DIRECTORY, LARGE)) {
+            send(clients.oneOf(clients.cluster().writers()), content, Clients.LAST_COMMAND_TIMEOUT);
+        }
+    }
+}

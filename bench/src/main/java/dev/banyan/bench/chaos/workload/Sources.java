@@ -1,0 +1,32 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.live.Shell;
+import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.Deque;
+
+/** The files and directories that a workload has given to nodes. Not thread-safe. */
+final class Sources {
+    /** A node reads a source for as long as it offers it. At the workloads' pace, these outlast any offer. */
+    private static final int KEPT_MAX = 300;
+
+    private final Path directory;
+    private final Deque<Path> kept = new ArrayDeque<>();
+
+    Sources(Path directory) {
+        this.directory = directory;
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    /** Takes ownership of a new source, and deletes the oldest one if there are too many. Returns the argument. */
+    Path add(Path source) {
+        kept.add(source);
+        if (kept.size() > KEPT_MAX) {
+            Shell.run("rm", "-rf", kept.remove().toString());
+        }
+        return source;
+    }
+}

@@ -1,0 +1,61 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Operation;
+import java.time.Duration;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** Writes increasing values to a state table, and reads the replicas. */
+final class StateClient implements Workload {
+    private static final String TABLE = "/v1/state/counter";
+
+    private final Clients clients;
+    private long value;
+
+    StateClient(Clients clients) {
+        this.clients = clients;
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofSeconds(1);
+    }
+
+    @Override
+    public void step() {
+        clients.any(clients.cluster().nodes()).ifPresent(this::put);
+        clients.any(clients.cluster().nodes()).ifPresent(this::read);
+    }
+
+    private void put(Node node) {
+        long start = clients.recorder().now();
+        Reply reply = node.admin().post(TABLE, Map.of("value", Long.toString(++value)));
+        clients.recorder().add(start, node.name(), new Operation.Put(value, reply.result()));
+    }
+
+    private void read(Node node) {
+        long start = clients.recorder().now();
+        Reply reply = node.admin().get(TABLE);
+        if (reply.result().succeeded()) {
+            Map<String, Long> values = new TreeMap<>();
+            for (JsonNode entry : reply.json().path("values")) {
+                values.put(entry.path("member").asText(), entry.path("value").asLong(-1));
+            }
+            clients.recorder().add(start, node.name(), new Observation.Table(values));
+        }
+    }
+
+    @Override
+    public void observe() {
+        clients.cluster().nodes().forEach(this::read);
+    }
+
+    @Override
+    public void finish() {
+        clients.cluster().nodes().forEach(this::put);
+    }
+}

@@ -1,0 +1,67 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Observation.Signal;
+import dev.banyan.bench.chaos.history.Observation.Start;
+import dev.banyan.bench.chaos.history.Recorder;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Subscribes to topics, and records every event. Thread-safe. */
+final class Subscriptions {
+    private static final String DURABLE_NAME = "audit";
+    /** Each acknowledgement is a request, and covers the earlier messages. */
+    private static final int ACK_EVERY = 5;
+
+    private final Recorder recorder;
+    private final AtomicLong ids = new AtomicLong();
+
+    Subscriptions(Recorder recorder) {
+        this.recorder = recorder;
+    }
+
+    /** Follows one subscription until the node ends it or, from {@link Start#EARLIEST}, until the replay is complete. */
+    void follow(Node node, String topic, Start start) {
+        long id = ids.incrementAndGet();
+        String path = "/v1/topics/" + topic;
+        String query = switch (start) {
+            case LATEST -> "";
+            case NAME -> "?from=earliest&durable=" + DURABLE_NAME;
+            case EARLIEST -> "?from=earliest";
+        };
+        AtomicLong events = new AtomicLong();
+        recorder.add(node.name(), new Observation.Opened(id, topic, start));
+        Lines.follow(node, path + "/messages" + query, line -> {
+            record(node, id, line);
+            if (line.hasNonNull("ack") && events.incrementAndGet() % ACK_EVERY == 0) {
+                node.admin().post(path + "/ack?durable=" + DURABLE_NAME, Map.of("ack", line.path("ack").asText()));
+            }
+            return start != Start.EARLIEST || !line.path("type").asText().equals("replayed");
+        });
+        recorder.add(node.name(), new Observation.Notified(id, Signal.CLOSED));
+    }
+
+    private void record(Node node, long id, JsonNode line) {
+        String publisher = line.path("publisher").asText().intern();
+        String cause = line.path("cause").asText();
+        switch (line.path("type").asText()) {
+            case "ready" -> recorder.add(node.name(), new Observation.Notified(id, Signal.READY));
+            case "replayed" -> recorder.add(node.name(), new Observation.Notified(id, Signal.REPLAYED));
+            case "message" ->
+                recorder.add(
+                        node.name(),
+                        Messages.delivered(
+                                id, publisher, line.path("number").asLong(), line.path("value").asText()));
+            case "gap" ->
+                recorder.add(
+                        node.name(),
+                        cause.equals("INTERRUPTED")
+                                ? new Observation.Notified(id, Signal.INTERRUPTED)
+                                : new Observation.Gap(
+                                        id, publisher, line.path("from").asLong(), line.path("to").asLong(), cause));
+            default -> {}
+        }
+    }
+}

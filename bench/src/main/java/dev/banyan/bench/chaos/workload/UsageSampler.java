@@ -1,0 +1,88 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.StoredFiles;
+import dev.banyan.bench.chaos.history.Observation;
+import dev.banyan.bench.chaos.history.Observation.Resource;
+import dev.banyan.bench.chaos.history.Recorder;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.node.JvmTools;
+import java.io.File;
+import java.io.IOException;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Records the resources of the nodes that are never restarted. */
+final class UsageSampler implements Workload {
+    private static final List<String> DIRECT_MEMORY =
+            List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
+
+    private final List<Node> nodes;
+    private final Recorder recorder;
+    private final JvmTools tools = new JvmTools();
+
+    UsageSampler(List<Node> nodes, Recorder recorder) {
+        this.nodes = nodes;
+        this.recorder = recorder;
+    }
+
+    @Override
+    public Duration pause() {
+        return Duration.ofMinutes(1);
+    }
+
+    @Override
+    public void step() throws IOException {
+        for (Node node : nodes) {
+            // A paused process cannot report its heap.
+            if (node.control().tryLock()) {
+                try {
+                    Optional<Long> pid = node.pid();
+                    if (pid.isPresent()) {
+                        sample(node, pid.get());
+                    }
+                } finally {
+                    node.control().unlock();
+                }
+            }
+        }
+    }
+
+    private void sample(Node node, long pid) throws IOException {
+        long start = recorder.now();
+        Map<Resource, Long> amounts = new EnumMap<>(Resource.class);
+        liveHeapBytes(pid).ifPresent(bytes -> amounts.put(Resource.HEAP_BYTES, bytes));
+        node.admin()
+                .get("/metrics")
+                .output()
+                .lines()
+                .filter(line -> DIRECT_MEMORY.stream().anyMatch(line::startsWith))
+                .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
+                .forEach(bytes -> amounts.merge(Resource.DIRECT_BYTES, bytes, Long::sum));
+        entries(pid, "task").ifPresent(count -> amounts.put(Resource.THREADS, count));
+        entries(pid, "fd").ifPresent(count -> amounts.put(Resource.DESCRIPTORS, count));
+        Map<Object, Long> sizes = StoredFiles.below(node.directory()).values().stream()
+                .collect(Collectors.toMap(BasicFileAttributes::fileKey, BasicFileAttributes::size, Math::max));
+        amounts.put(
+                Resource.DISK_BYTES, sizes.values().stream().mapToLong(Long::longValue).sum());
+        recorder.add(start, node.name(), new Observation.Usage(amounts));
+    }
+
+    private Optional<Long> liveHeapBytes(long pid) {
+        try {
+            return tools.liveHeapBytes(pid);
+        } catch (BenchException e) {
+            return Optional.empty(); // the node has exited, which its own check reports
+        }
+    }
+
+    private static Optional<Long> entries(long pid, String directory) {
+        return Optional.ofNullable(new File("/proc/" + pid + "/" + directory).list())
+                .map(names -> (long) names.length);
+    }
+}

@@ -1,0 +1,177 @@
+package dev.banyan.bench.chaos.workload;
+
+import dev.banyan.bench.chaos.cluster.Cluster;
+import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Parallel;
+import dev.banyan.bench.chaos.cluster.Period;
+import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Observation.Start;
+import dev.banyan.bench.chaos.history.Observation.View;
+import dev.banyan.bench.chaos.history.Operation.Ack;
+import dev.banyan.bench.chaos.history.Recorder;
+import dev.banyan.bench.live.Pause;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** All clients of a run, each on its own thread. Subscribers and responders run until the JVM exits. Not thread-safe. */
+public final class Workloads {
+    private static final String PLAIN_TOPIC = "news";
+    private static final int SHORT_BATCH_MAX = 3;
+    private static final int LONG_BATCH_MAX = 80;
+    /** One in so many nodes only relays the plain topic. */
+    private static final int RELAY_ONE_IN = 5;
+
+    private static final Duration POLL = Duration.ofMillis(400);
+
+    private final Cluster cluster;
+    private final Recorder recorder;
+    private final Period period;
+    private final Random seeds;
+    private final ReceivedFiles files;
+    private final Subscriptions subscriptions;
+    private final List<Workload> workloads = new ArrayList<>();
+    private final List<CompletableFuture<Void>> steps = new ArrayList<>();
+    private final List<CompletableFuture<Void>> followers = new ArrayList<>();
+    private CompletableFuture<Void> replay = CompletableFuture.allOf();
+
+    /** @param period the workloads start no operation after its end */
+    public Workloads(Cluster cluster, Recorder recorder, Period period, long seed) {
+        this.cluster = cluster;
+        this.recorder = recorder;
+        this.period = period;
+        seeds = new Random(seed);
+        files = new ReceivedFiles(cluster, recorder);
+        subscriptions = new Subscriptions(recorder);
+    }
+
+    /** Returns a node that is not healthy or does not see all others, with its view. */
+    public Optional<String> unformed() {
+        for (Node node : cluster.nodes()) {
+            View view = Administrator.view(node);
+            if (!view.problem().isEmpty() || view.members().size() < cluster.nodes().size()) {
+                return Optional.of(node.name() + ": " + view.text());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
+     * Starts the clients of all features that the cluster has.
+     *
+     * @param selectors those with which versions are deployed
+     * @param sampled the nodes whose resources are recorded
+     */
+    public void start(List<String> selectors, List<Node> sampled) throws IOException {
+        AtomicLong batches = new AtomicLong();
+        List<Ack> plain = List.of(Ack.SENT, Ack.ALL);
+        workloads.addAll(List.of(
+                new Administrator(clients(), period),
+                new Sender(clients()),
+                new Deployer(clients(), selectors),
+                new Downloader(clients()),
+                new StateClient(clients()),
+                new QueryClient(clients()),
+                new UsageSampler(sampled, recorder)));
+        for (int countMax : List.of(SHORT_BATCH_MAX, SHORT_BATCH_MAX, LONG_BATCH_MAX)) {
+            workloads.add(
+                    new Publisher(clients(), new Publisher.Style(Feature.TOPIC, PLAIN_TOPIC, plain, countMax), batches));
+        }
+        if (cluster.features().contains(Feature.IMAGE)) {
+            workloads.add(new ImagePusher(clients()));
+        }
+        if (cluster.features().contains(Feature.DURABLE_TOPIC)) {
+            for (int countMax : List.of(SHORT_BATCH_MAX, LONG_BATCH_MAX / 4)) {
+                Publisher.Style style =
+                        new Publisher.Style(Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
+                workloads.add(new Publisher(clients(), style, batches));
+            }
+        }
+        follow();
+        workloads.forEach(this::repeat);
+    }
+
+    private Clients clients() {
+        return new Clients(cluster, recorder, files, new Random(seeds.nextLong()));
+    }
+
+    private void repeat(Workload workload) {
+        Random jitter = new Random(seeds.nextLong());
+        steps.add(Parallel.start(workload.getClass().getSimpleName(), () -> {
+            long pause = workload.pause().toMillis();
+            do {
+                workload.step();
+            } while (period.continuesAfter(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
+        }));
+    }
+
+    private void follow() {
+        followers.add(Parallel.start("files", () -> forever(files::poll)));
+        List<Node> nodes = cluster.nodes();
+        for (int i = 0; i < nodes.size(); i++) {
+            Node node = nodes.get(i);
+            whileServing(node, () -> QueryClient.respond(node, recorder));
+            if ((i + 1) % RELAY_ONE_IN != 0) {
+                whileServing(node, () -> subscriptions.follow(node, PLAIN_TOPIC, Start.LATEST));
+            }
+        }
+        if (cluster.features().contains(Feature.DURABLE_TOPIC)) {
+            // One of them stores the topic, and the other does not.
+            for (Node node : nodes.subList(nodes.size() - 2, nodes.size())) {
+                whileServing(node, () -> subscriptions.follow(node, Cluster.DURABLE_TOPIC, Start.NAME));
+            }
+        }
+    }
+
+    private void whileServing(Node node, Runnable client) {
+        followers.add(Parallel.start(node.name(), () -> forever(() -> {
+            if (node.serving()) {
+                client.run();
+            }
+        })));
+    }
+
+    private static void forever(Parallel.Task task) throws IOException {
+        while (true) {
+            task.run();
+            Pause.of(POLL);
+        }
+    }
+
+    /**
+     * Checks the clients' threads.
+     *
+     * @throws dev.banyan.bench.live.BenchException if one has failed for a reason of the run's own
+     */
+    public void requireRunning() {
+        List<CompletableFuture<Void>> all = new ArrayList<>(steps);
+        all.addAll(followers);
+        all.add(replay);
+        Parallel.join(all.stream().filter(CompletableFuture::isDone).toList());
+    }
+
+    /** Waits for the operations that were running when the period ended. */
+    public void awaitSteps() {
+        Parallel.join(steps);
+    }
+
+    /** Records what the nodes have now. */
+    public void observe() throws IOException {
+        if (cluster.features().contains(Feature.DURABLE_TOPIC) && replay.isDone()) {
+            Node reader = cluster.nodes().get(2);
+            replay = Parallel.start("replay", () -> subscriptions.follow(reader, Cluster.DURABLE_TOPIC, Start.EARLIEST));
+        }
+        Parallel.forEach(workloads, Workload::observe);
+        files.poll();
+    }
+
+    /** Performs the last operations. */
+    public void finish() {
+        Parallel.forEach(workloads, Workload::finish);
+    }
+}
