@@ -4,6 +4,7 @@ import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.status.DurableReport;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -18,13 +19,18 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The stored messages of one group. All state is in the file, so a failed transaction leaves nothing to undo. Blocks; one thread at a time. */
 final class MessageDatabase implements AutoCloseable {
     /** Streams without messages that are kept, so that subscribers get exact gaps. */
     static final int TOMBSTONES_MAX = 100_000;
 
-    private static final int VERSION = 1;
+    private static final Logger LOG = LoggerFactory.getLogger(MessageDatabase.class);
+
+    private static final int VERSION = 2;
 
     /** Counted for each chunk against the size limit, for its rows and index entries. */
     private static final int ROW_BYTES = 256;
@@ -49,6 +55,9 @@ final class MessageDatabase implements AutoCloseable {
     CREATE INDEX positions ON chunks (stream, last, micros);
     CREATE INDEX ages ON chunks (stored);
     """;
+
+    /** Version 2 adds the checksums, because SQLite has none. The chunks of version 1 stay without. */
+    private static final String ADD_CHECKSUMS = "ALTER TABLE chunks ADD COLUMN checksum INTEGER; PRAGMA user_version = 2";
 
     private static final String CHUNKS = "SELECT id, stream, first, last, micros, stored, length(content) FROM chunks ";
 
@@ -88,6 +97,23 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
+    private record StoredChunk(long id, Chunk chunk, boolean intact) {
+        static StoredChunk read(ResultSet row) throws SQLException {
+            Chunk chunk = new Chunk(
+                    row.getLong("first"),
+                    row.getLong("last"),
+                    row.getLong("micros"),
+                    row.getLong("stored"),
+                    Objects.requireNonNullElse(row.getBytes("content"), new byte[0]));
+            long stream = row.getLong("stream");
+            long checksum = row.getLong("checksum");
+            return new StoredChunk(
+                    row.getLong("id"),
+                    chunk,
+                    row.getObject("checksum") == null ? chunk.isWellFormed() : checksum == checksum(stream, chunk));
+        }
+    }
+
     private final Sqlite sql;
     private final DurableSettings settings;
     private final long id;
@@ -99,9 +125,11 @@ final class MessageDatabase implements AutoCloseable {
         try {
             if (sql.number("PRAGMA user_version") == 0) {
                 sql.transaction(() -> {
-                    sql.script(SCHEMA + "PRAGMA user_version = " + VERSION);
+                    sql.script(SCHEMA + ADD_CHECKSUMS);
                     raise("id", UUID.randomUUID().getMostSignificantBits());
                 });
+            } else if (sql.number("PRAGMA user_version") == 1) {
+                sql.transaction(() -> sql.script(ADD_CHECKSUMS));
             }
             Encoding.checkVersion((int) sql.number("PRAGMA user_version"), VERSION);
             this.id = counter("id");
@@ -190,13 +218,14 @@ final class MessageDatabase implements AutoCloseable {
                 for (NumberRanges.Range range : synced.missing(chunk.first(), chunk.last())) {
                     Chunk part = chunk.slice(range.from(), range.to());
                     sql.update(
-                            "INSERT INTO chunks VALUES (NULL, ?, ?, ?, ?, ?, ?)",
+                            "INSERT INTO chunks VALUES (NULL, ?, ?, ?, ?, ?, ?, ?)",
                             row.id(),
                             part.first(),
                             part.last(),
                             part.micros(),
                             part.storedMillis() == 0 ? nowMillis : Math.min(nowMillis, part.storedMillis()),
-                            part.bytes());
+                            part.bytes(),
+                            checksum(row.id(), part));
                     synced = synced.plus(part.first(), part.last());
                     messages += part.last() - part.first() + 1;
                     bytes += part.bytes().length + ROW_BYTES;
@@ -326,7 +355,7 @@ final class MessageDatabase implements AutoCloseable {
                             || summary.last() > summary.synced().highest()
                             || request.always().contains(summary.stream().publisher()))) {
                 boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
-                listed.add(inline ? summary.with(chunks(row.id(), 1, summary.last())) : summary);
+                listed.add(inline ? summary.with(chunks(row, 1, summary.last())) : summary);
                 bytes += inline ? row.bytes() : 0;
                 arrivals.put(
                         summary.stream(),
@@ -363,25 +392,29 @@ final class MessageDatabase implements AutoCloseable {
                             wanted == 0 ? Long.MAX_VALUE : wanted));
         }
         return new StoreMessage.Content(
-                chunks(row.id(), Math.max(request.from(), tooEarly + 1), request.to()),
+                chunks(row, Math.max(request.from(), tooEarly + 1), request.to()),
                 row.summary().last(),
                 tooEarly);
     }
 
-    private List<Chunk> chunks(long stream, long from, long to) throws SQLException {
+    private List<Chunk> chunks(StreamRow stream, long from, long to) throws SQLException {
         List<Chunk> chunks = new ArrayList<>();
         long next = from;
         long bytes = 0;
         while (next <= to && bytes < RESPONSE_BYTES) {
-            List<Chunk> found = sql.query(
-                    "SELECT first, last, micros, stored, content FROM chunks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1",
-                    row -> new Chunk(row.getLong(1), row.getLong(2), row.getLong(3), row.getLong(4), row.getBytes(5)),
-                    stream,
+            List<StoredChunk> found = sql.query(
+                    "SELECT * FROM chunks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1",
+                    StoredChunk::read,
+                    stream.id(),
                     next);
-            if (found.isEmpty() || found.get(0).first() > (chunks.isEmpty() ? to : next)) {
+            if (found.isEmpty() || found.get(0).chunk().first() > (chunks.isEmpty() ? to : next)) {
                 break;
             }
-            Chunk chunk = found.get(0).slice(next, to);
+            if (!found.get(0).intact()) {
+                discard(stream.summary().stream(), found.get(0));
+                continue;
+            }
+            Chunk chunk = found.get(0).chunk().slice(next, to);
             chunks.add(chunk);
             next = chunk.last() + 1;
             bytes += chunk.bytes().length + ROW_BYTES;
@@ -389,13 +422,56 @@ final class MessageDatabase implements AutoCloseable {
         return chunks;
     }
 
+    private static long checksum(long stream, Chunk chunk) {
+        CRC32C crc = new CRC32C();
+        crc.update(ByteBuffer.allocate(3 * Long.BYTES)
+                .putLong(stream)
+                .putLong(chunk.first())
+                .putLong(chunk.last())
+                .flip());
+        crc.update(chunk.bytes());
+        return crc.getValue();
+    }
+
+    /** Deletes a corrupt chunk, and has the repair compare everything with the other stores again. */
+    private void discard(StreamKey key, StoredChunk corrupt) throws SQLException {
+        Chunk chunk = corrupt.chunk();
+        long bytes = (long) chunk.bytes().length + ROW_BYTES;
+        StreamRow stream = find(key).orElseThrow();
+        sql.transaction(() -> {
+            sql.update("DELETE FROM chunks WHERE id = ?", corrupt.id());
+            sql.update(
+                    "UPDATE streams SET synced = ?, messages = messages - ?, bytes = bytes - ? WHERE id = ?",
+                    stream.summary().synced().minus(chunk.first(), chunk.last()).encode(),
+                    chunk.last() - chunk.first() + 1,
+                    bytes,
+                    stream.id());
+            addBytes(-bytes);
+            sql.update("DELETE FROM peers");
+        });
+        LOG.warn(
+                "the stored messages {} to {} of {} on topic {} were corrupt, and will be copied from another store if one has them; check this node's disk",
+                chunk.first(),
+                chunk.last(),
+                key.publisher(),
+                key.topic());
+    }
+
     /** Returns the revision of a peer up to which all has been copied. It starts again if the peer is erased or this node's patterns change. */
     long copiedFrom(KnownStore peer) throws SQLException {
         return sql.number("SELECT revision FROM peers WHERE node = ? AND scope = ?", peer.node(), scope(peer));
     }
 
-    void copied(KnownStore peer, long revision) throws SQLException {
-        sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), scope(peer), revision);
+    /**
+     * Advances the revision of a peer, unless it has been reset since the caller read it.
+     *
+     * @return the revision from which to continue
+     */
+    long copied(KnownStore peer, long from, long to) throws SQLException {
+        if (copiedFrom(peer) == from) {
+            sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), scope(peer), to);
+        }
+        return copiedFrom(peer);
     }
 
     private String scope(KnownStore peer) {

@@ -43,6 +43,19 @@ record NumberRanges(List<Range> ranges) {
         return new NumberRanges(List.copyOf(result.subList(Math.max(0, result.size() - RANGES_MAX), result.size())));
     }
 
+    NumberRanges minus(long from, long to) {
+        List<Range> result = new ArrayList<>();
+        for (Range range : ranges) {
+            if (range.from() < from) {
+                result.add(new Range(range.from(), Math.min(range.to(), from - 1)));
+            }
+            if (range.to() > to) {
+                result.add(new Range(Math.max(range.from(), to + 1), range.to()));
+            }
+        }
+        return new NumberRanges(List.copyOf(result.subList(Math.max(0, result.size() - RANGES_MAX), result.size())));
+    }
+
     /** Returns the parts of a range that the set lacks. A full set lacks nothing below its lowest range, or stores would copy that forever. */
     List<Range> missing(long from, long to) {
         List<Range> missing = new ArrayList<>();

@@ -21,6 +21,8 @@ final class StoreRepair {
     private final KnownStore peer;
     private @Nullable Runnable next = this::resume;
     private long pausedNanos;
+    /** The revision after which the current page begins. */
+    private long listedAfter;
 
     StoreRepair(StoreHost host, TopicStore store, StoreClient client, KnownStore peer) {
         this.host = host;
@@ -48,6 +50,7 @@ final class StoreRepair {
     }
 
     private void list(long revision) {
+        listedAfter = revision;
         List<String> keys = host.settings().patterns().stream()
                 .map(pattern -> new TopicFilter(pattern).key())
                 .toList();
@@ -101,10 +104,7 @@ final class StoreRepair {
         Hole hole = holes.poll();
         if (hole == null) {
             store.access(
-                    database -> {
-                        database.copied(peer, revision);
-                        return revision;
-                    },
+                    database -> database.copied(peer, listedAfter, revision),
                     this::list,
                     cause -> pause(this::resume));
             return;

@@ -92,6 +92,28 @@ class TopicStoreTest {
     }
 
     @Test
+    void aCorruptChunkIsNeverServedAndIsCopiedAgain() throws Exception {
+        for (int number = 1; number <= 3; number++) {
+            rig.store("b", 1, chunk(number, number, 8));
+        }
+        rig.repair("a", "b");
+        byte[] flipped = chunk(2, 2, 8).bytes();
+        flipped[flipped.length - 1] ^= 1;
+        rig.connections.get("a").update("UPDATE chunks SET content = ? WHERE first = 2", (Object) flipped);
+
+        assertThat(read(rig.databases.get("a"))).extracting(Chunk::first).containsExactly(1L);
+        assertThat(rig.databases.get("a").synced(stream(1)).contains(2, 2)).isFalse();
+
+        rig.repair("a", "b");
+        assertThat(read(rig.databases.get("a")))
+                .extracting(Chunk::bytes)
+                .containsExactly(
+                        chunk(1, 1, 8).bytes(),
+                        chunk(2, 2, 8).bytes(),
+                        chunk(3, 3, 8).bytes());
+    }
+
+    @Test
     void aTimeoutNamesTheOfflineStore() {
         rig.online("a");
         rig.store("a", 1, chunk(1, 1));
@@ -167,10 +189,10 @@ class TopicStoreTest {
 
     @Test
     void refusesADatabaseOfALaterVersion() throws Exception {
-        rig.connections.get("a").script("PRAGMA user_version = 2");
+        rig.connections.get("a").script("PRAGMA user_version = 3");
 
         assertThatThrownBy(() -> new MessageDatabase(rig.connections.get("a"), rig.context.host.settings()))
-                .hasMessageContaining("format version 2");
+                .hasMessageContaining("format version 3");
     }
 
     @Test
