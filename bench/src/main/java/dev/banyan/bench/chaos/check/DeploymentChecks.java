@@ -12,8 +12,10 @@ import dev.banyan.bench.chaos.history.Operation.RolledBack;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Checks the one deployment of a run: D1 to D3, and X1 for {@code deploy}. */
@@ -26,7 +28,7 @@ final class DeploymentChecks {
     private final History history;
     private final Findings findings;
     private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
-    private final Map<String, Integer> versionsById = new HashMap<>();
+    private final NavigableMap<String, Integer> versionsById = new TreeMap<>();
     private final Map<String, List<Event<Read>>> reads;
     private final Map<String, List<Event<HookRan>>> hooks;
 
@@ -60,7 +62,7 @@ final class DeploymentChecks {
         for (Event<RolledBack> rollback : history.all(RolledBack.class, event -> event.fact().result().succeeded())) {
             rollback.fact()
                     .current()
-                    .forEach((member, id) -> current(rollback, name, member, versionsById.getOrDefault(id, Copy.UNKNOWN)));
+                    .forEach((member, id) -> current(rollback, name, member, version(id)));
         }
         converges(name);
     }
@@ -146,13 +148,21 @@ final class DeploymentChecks {
         boolean truthful = !target.state().equals("CURRENT")
                 || (read.isPresent()
                         && read.get().fact().copy().version()
-                                == versionsById.getOrDefault(target.versionId(), Copy.UNKNOWN));
+                                == version(target.versionId()));
         findings.eventually(
                 Promise.D3,
                 !history.nodes().contains(member) || (truthful && !UNSETTLED.contains(target.state())),
                 () -> member + " has not reached the desired version of " + name + "; its state is " + target,
                 view,
                 read.isPresent() ? read.get() : view);
+    }
+
+    /** Reports abbreviate the IDs that hooks get in full. */
+    private int version(String abbreviatedId) {
+        Map.Entry<String, Integer> entry = versionsById.ceilingEntry(abbreviatedId);
+        return entry != null && !abbreviatedId.isEmpty() && entry.getKey().startsWith(abbreviatedId)
+                ? entry.getValue()
+                : Copy.UNKNOWN;
     }
 
     private Stream<Event<Read>> reads(String name, String node) {

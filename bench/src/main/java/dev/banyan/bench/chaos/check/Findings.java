@@ -4,6 +4,7 @@ import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -25,13 +26,23 @@ final class Findings {
     /** These faults also affect nodes that they do not name. */
     private static final Set<FaultKind> SHARED = EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY);
 
-    private record Found(Promise promise, String summary, List<Event<?>> evidence) {
+    /** What should have followed an operation may have been prevented by a fault this soon after it. */
+    private static final long AFTERMATH_MILLIS = 10_000;
+
+    private record Found(Promise promise, String summary, List<Event<?>> evidence, long aftermathMillis) {
         long from() {
-            return evidence.stream().mapToLong(Event::start).min().orElse(0);
+            return timed().mapToLong(Event::start).min().orElse(0);
         }
 
         long to() {
-            return evidence.stream().mapToLong(Event::end).max().orElse(0);
+            return timed().mapToLong(Event::end).max().orElse(0) + aftermathMillis;
+        }
+
+        /** The start of a subscription is only context, and can be long ago. */
+        private Stream<Event<?>> timed() {
+            return evidence.stream()
+                    .filter(event -> !(event.fact() instanceof Observation.Opened)
+                            && !(event.fact() instanceof Observation.Notified));
         }
     }
 
@@ -46,16 +57,22 @@ final class Findings {
 
     /** Checks a condition whose failure is final. */
     void always(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
-        checks.merge(promise, 1L, Long::sum);
-        if (!holds) {
-            found.add(new Found(promise, summary.get(), List.of(evidence)));
+        if (!counted(promise, holds)) {
+            found.add(new Found(promise, summary.get(), List.of(evidence), 0));
         }
     }
 
     /** Checks a condition that later events can still satisfy. */
     void eventually(Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
-        always(promise, holds, summary, evidence);
-        pending |= !holds;
+        if (!counted(promise, holds)) {
+            found.add(new Found(promise, summary.get(), List.of(evidence), AFTERMATH_MILLIS));
+            pending = true;
+        }
+    }
+
+    private boolean counted(Promise promise, boolean holds) {
+        checks.merge(promise, 1L, Long::sum);
+        return holds;
     }
 
     Verdict verdict() {

@@ -6,19 +6,26 @@ import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Recorder;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
-/** Flips a bit in files that hold content: received files, versions, images, the cache and the copies for patches. */
+/** Flips bits of stored content: received files, versions, images, the cache, copies for patches, and durable messages. */
 final class Corruption {
     /** Smaller files are a node's identity and metadata, without which it may refuse to start. */
     private static final long FILE_BYTES_MIN = 64 << 10;
@@ -32,6 +39,10 @@ final class Corruption {
      */
     private static final long AGE_MILLIS_MIN = 1_000;
 
+    private static final Pattern MESSAGE = Pattern.compile("m \\d+ \\d+ end");
+    private static final int MESSAGES_MAX = 8;
+    private static final int DATABASE_BYTES_MAX = 16 << 20;
+
     private final Recorder recorder;
     private final Random random;
 
@@ -40,13 +51,47 @@ final class Corruption {
         this.random = random;
     }
 
-    /** Damages about half of the newest files of each node. Returns the details for the history. */
-    String damage(List<Node> nodes) throws IOException {
+    /**
+     * Damages about half of the newest files of each node. Returns the details for the history.
+     *
+     * @param store the node whose durable messages are damaged; always the same one, so that a second copy survives
+     */
+    String damage(List<Node> nodes, Node store) throws IOException {
         int count = 0;
         for (Node node : nodes) {
             count += node.disk().use(() -> damage(node));
         }
-        return count + " files";
+        return count + " files, and " + store.disk().use(() -> damageMessages(store)) + " messages on " + store.name();
+    }
+
+    private int damageMessages(Node store) throws IOException {
+        // A running database moves rows, so a position could belong to something else by the time of the write.
+        store.signal("STOP");
+        try {
+            return flipMessages(store);
+        } finally {
+            store.signal("CONT");
+        }
+    }
+
+    private int flipMessages(Node store) throws IOException {
+        int count = 0;
+        for (Path file : StoredFiles.below(store.directory()).keySet()) {
+            if (file.endsWith("messages.db")) {
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+                    byte[] bytes = Channels.newInputStream(channel).readNBytes(DATABASE_BYTES_MAX);
+                    List<Integer> positions = MESSAGE.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
+                            .results()
+                            .map(MatchResult::start)
+                            .collect(Collectors.toCollection(ArrayList::new));
+                    Collections.shuffle(positions, random);
+                    for (int position : positions.subList(0, Math.min(MESSAGES_MAX, positions.size()))) {
+                        count += channel.write(ByteBuffer.wrap(new byte[] {(byte) (bytes[position] ^ 1)}), position);
+                    }
+                }
+            }
+        }
+        return count;
     }
 
     private int damage(Node node) throws IOException {

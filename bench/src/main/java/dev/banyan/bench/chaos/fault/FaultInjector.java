@@ -75,7 +75,7 @@ public final class FaultInjector {
             case RESTART_ALL -> powerLoss ? losePower(nodes, length) : kill(nodes, length);
             case PAUSE -> pause(nodes, length);
             case STARVE -> starve(nodes, length);
-            case CORRUPT -> new Corruption(recorder, random).damage(nodes);
+            case CORRUPT -> new Corruption(recorder, random).damage(nodes, cluster.issuer());
             case PARTITION, ONE_WAY -> partition(nodes, length, fault.kind() == FaultKind.PARTITION);
             case PACKET_LOSS -> losePackets(nodes, length, LOSS_PERCENTS.get(random.nextInt(LOSS_PERCENTS.size())));
             case DISK_FULL -> fillDisk(nodes.get(0), length);

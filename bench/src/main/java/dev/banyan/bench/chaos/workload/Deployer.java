@@ -19,13 +19,17 @@ final class Deployer implements Workload {
     static final String NAME = "shop";
 
     private static final Content SHOP = new Content(NAME, 96 << 10, true);
+    private static final int SAME_SELECTOR_ONE_IN = 3;
 
     private final Clients clients;
     private final List<String> selectors;
     private final Sources sources;
     private int version;
+    private int selector;
     /** The successful deployments that no rollback has undone. */
     private int stable;
+
+    private boolean rolledBack;
 
     /** @param selectors those from which each deployment chooses one */
     Deployer(Clients clients, List<String> selectors) {
@@ -46,10 +50,11 @@ final class Deployer implements Workload {
         if (deployer.isEmpty()) {
             return;
         }
-        if (stable >= 2 && clients.oneIn(2)) {
+        if (stable >= 2 && (!rolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
-            deploy(deployer.get(), clients.oneOf(selectors), Clients.COMMAND_TIMEOUT);
+            selector += clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
+            deploy(deployer.get(), selectors.get(selector % selectors.size()), Clients.COMMAND_TIMEOUT);
         }
     }
 
@@ -89,6 +94,7 @@ final class Deployer implements Workload {
         long start = clients.recorder().now();
         Reply reply = deployer.command(Clients.COMMAND_TIMEOUT, "rollback", NAME, "--json");
         stable--;
+        rolledBack |= reply.result().succeeded();
         clients.recorder().add(start, deployer.name(), new Operation.RolledBack(NAME, reply.result(), current(reply)));
         clients.files().read(SHOP);
     }

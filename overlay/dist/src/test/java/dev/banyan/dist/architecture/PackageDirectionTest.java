@@ -734,6 +734,27 @@ class PackageDirectionTest {
                         "overlay.link",
                         "tree.."),
                 Part.of("bench.simulate.report", "bench.simulate"),
+                // Uses the nodes only through commands, HTTP and files.
+                Part.of(
+                        "bench.chaos",
+                        "bench.chaos..",
+                        "bench.distribute",
+                        "bench.fleet",
+                        "bench.live",
+                        "bench.live.node",
+                        "bench.simulate",
+                        "bench.simulate.report",
+                        "server.cli.text"),
+                Part.of("bench.chaos.history"),
+                Part.of("bench.chaos.check", "bench.chaos.history"),
+                Part.of("bench.chaos.cluster", "bench.chaos.history", "bench.live"),
+                Part.of("bench.chaos.fault", "bench.chaos.cluster", "bench.chaos.history"),
+                Part.of(
+                        "bench.chaos.workload",
+                        "bench.chaos.cluster",
+                        "bench.chaos.history",
+                        "bench.live",
+                        "bench.live.node"),
                 Part.of("bench.live", "server.cli", "tree.config"),
                 Part.of("bench.live.member", "overlay", "bench.live", "tree.config"),
                 Part.of("bench.live.relay", "bench.live", "bench.live.member"),
@@ -765,6 +786,16 @@ class PackageDirectionTest {
                         .or(residesIn(part.name()))
                         .or(residesInAny(part.knows())))
                 .allowEmptyShould(true)
+                .check(PRODUCT);
+    }
+
+    @Test
+    void theChaosCheckerSharesNoCodeWithTheNodes() {
+        classes()
+                .that(residesInAny(List.of("bench.chaos.check", "bench.chaos.history")))
+                .should()
+                .onlyDependOnClassesThat()
+                .resideInAnyPackage("java..", "org.jspecify..", Product.PACKAGE + ".bench.chaos..")
                 .check(PRODUCT);
     }
 
