@@ -69,6 +69,7 @@ public final class RecordService implements SideChannel {
     private static final int BACKLOG_MAX = 4 * RecordMessage.OFFER_MAX;
 
     private static final Duration IDLE = Duration.ofSeconds(2);
+    private static final Duration WRITE_RETRY = Duration.ofSeconds(2);
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
     private record Port(int number, Link link, AtomicInteger backlog) {}
@@ -85,7 +86,9 @@ public final class RecordService implements SideChannel {
     private final RecordCore core;
     private final Map<Integer, Link> byNumber = new HashMap<>();
     private final Queue<String> toReview = new ArrayDeque<>();
+    private final Optional<RecordWriter> writer;
     private boolean tickScheduled;
+    private boolean retryScheduled;
 
     private volatile @Nullable Listener listener;
     private volatile boolean stopped;
@@ -106,6 +109,7 @@ public final class RecordService implements SideChannel {
         this.self = CertificateNames.normalized(self);
         this.tls = tls;
         this.files = files;
+        this.writer = files.map(RecordWriter::new);
         this.links = links;
         this.core = new RecordCore(stored, this::isAccepted, new Effects());
         this.thread = new ThreadPoolExecutor(
@@ -266,7 +270,19 @@ public final class RecordService implements SideChannel {
                                 record, tls.orElseThrow().trust()));
             }
             scheduleTick();
+            writer.filter(RecordWriter::hasUnsaved).ifPresent(this::scheduleRetry);
         });
+    }
+
+    private void scheduleRetry(RecordWriter disk) {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            CompletableFuture.delayedExecutor(WRITE_RETRY.toMillis(), TimeUnit.MILLISECONDS, this::run)
+                    .execute(() -> {
+                        retryScheduled = false;
+                        disk.flush();
+                    });
+        }
     }
 
     private void scheduleTick() {
@@ -284,6 +300,7 @@ public final class RecordService implements SideChannel {
     /** Waits for a write in progress, so that the state directory can be released. */
     public void stop() {
         stopped = true;
+        thread.execute(() -> writer.ifPresent(RecordWriter::flush));
         thread.shutdown();
         try {
             if (!thread.awaitTermination(STOP_TIME.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -319,16 +336,7 @@ public final class RecordService implements SideChannel {
             // Before the write, so that a slow disk does not delay it.
             revocation.ifPresent(this::apply);
             Endorsements.subjectOf(record).ifPresent(toReview::add);
-            try {
-                if (files.isPresent()) {
-                    files.get().write(record);
-                }
-            } catch (IOException e) {
-                LOG.error(
-                        "cannot store the record {}, so this node must learn it again after a restart: {}",
-                        record,
-                        e.getMessage());
-            }
+            writer.ifPresent(disk -> disk.change(record.id(), Optional.of(record)));
             watcher.accept(record.id(), Optional.of(record));
             Optional.ofNullable(listener).ifPresent(events -> {
                 events.stored(record);
@@ -352,13 +360,7 @@ public final class RecordService implements SideChannel {
         @Override
         public void delete(RecordId id) {
             watcher.accept(id, Optional.empty());
-            try {
-                if (files.isPresent()) {
-                    files.get().delete(id);
-                }
-            } catch (IOException e) {
-                LOG.warn("cannot delete the record {} by {}: {}", id.key(), id.author(), e.toString());
-            }
+            writer.ifPresent(disk -> disk.change(id, Optional.empty()));
         }
 
         @Override
