@@ -13,7 +13,10 @@ public interface Transfer {
     /** Returns the transfer's ID, which is unique in the cluster. */
     String id();
 
-    /** Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped. */
+    /**
+     * Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped. As
+     * results arrive, a last note names the members that are skipped because they have no receive directory.
+     */
     default List<String> notes() {
         return List.of();
     }

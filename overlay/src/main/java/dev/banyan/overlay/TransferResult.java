@@ -11,7 +11,8 @@ import java.util.List;
  * @param elapsed the time from the start of the transfer to the last result
  * @param bytesSent the number of payload bytes that the source sent, before compression and including retransmissions
  * @param members one result for each recipient that was in the group during the transfer, sorted by name. The source is
- *     included only for a rollback
+ *     included only for a rollback. A transfer to all members omits those without a receive directory, unless there
+ *     are no others
  */
 public record TransferResult(String id, long fileBytes, Duration elapsed, long bytesSent, List<MemberResult> members) {
     public TransferResult {

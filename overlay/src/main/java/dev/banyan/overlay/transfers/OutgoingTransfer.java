@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,7 @@ public final class OutgoingTransfer implements Transfer {
     private MemberState ownState = new MemberState.Receiving(0);
 
     private volatile List<String> notes = List.of();
+    private volatile Optional<String> skippedNote = Optional.empty();
     private volatile Optional<TransferSignature> presigned = Optional.empty();
     private volatile long endNanos = Long.MAX_VALUE;
     private volatile String endReason = "";
@@ -75,7 +77,7 @@ public final class OutgoingTransfer implements Transfer {
 
     @Override
     public List<String> notes() {
-        return notes;
+        return Stream.concat(notes.stream(), skippedNote.stream()).toList();
     }
 
     void note(List<String> sentences) {
@@ -215,9 +217,15 @@ public final class OutgoingTransfer implements Transfer {
         return Optional.ofNullable(latest);
     }
 
-    /** The results as they are shown to the user. */
+    /** The results as they count for a rollback; unchanged for other transfers. */
     synchronized TransferOutcome counted(TransferOutcome others) {
         return rollback.map(what -> what.results(others, ownState)).orElse(others);
+    }
+
+    private TransferOutcome ofRecipients(TransferOutcome others) {
+        TransferOutcome all = counted(others);
+        skippedNote = RelayOnlyMembers.note(header, all);
+        return RelayOnlyMembers.omit(header, all);
     }
 
     /** Applies new results of the recipients, unless the transfer is done. */
@@ -226,7 +234,7 @@ public final class OutgoingTransfer implements Transfer {
             return;
         }
         latest = others;
-        TransferOutcome outcome = counted(others);
+        TransferOutcome outcome = ofRecipients(others);
         progress = RecipientResults.progress(fileBytes.getAsLong(), outcome, bytesSent);
         if (outcome.sourceFailure().isPresent()) {
             fail(outcome.sourceFailure().get());
@@ -239,7 +247,7 @@ public final class OutgoingTransfer implements Transfer {
     synchronized void ended(TransferOutcome outcome, String reason) {
         if (!result.isDone() && !outcome.complete()) {
             progress = over(progress);
-            complete(counted(outcome), reason);
+            complete(ofRecipients(outcome), reason);
         }
     }
 

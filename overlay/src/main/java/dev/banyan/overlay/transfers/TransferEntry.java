@@ -72,7 +72,7 @@ record TransferEntry(
                 detail,
                 ended,
                 snapshot,
-                Optional.of(newest),
+                Optional.of(RelayOnlyMembers.omit(header, newest)),
                 limitBitsPerSecond,
                 hook);
     }

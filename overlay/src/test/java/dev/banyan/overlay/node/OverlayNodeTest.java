@@ -14,6 +14,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.member.GroupMember;
@@ -189,12 +190,31 @@ class OverlayNodeTest {
         List<String> chain = party.chain();
         party.receiveAt(chain.get(2));
         Path file = nodes.file("relay.bin", 300_000);
-        Map<String, MemberResult> results = Nodes.results(party.at("a").send(file));
-        assertThat(failed(results, chain.get(1)).detail())
-                .contains("banyan.bulk.receive-directory")
-                .contains("receiveInto");
-        assertThat(results.get(chain.get(2)).outcome()).isEqualTo(MemberResult.Outcome.VERIFIED);
+        Transfer toAll = party.at("a").send(file);
+
+        Nodes.assertVerified(toAll, chain.get(2));
         party.assertReceived(file, chain.get(2));
+        assertThat(toAll.notes()).containsExactly("skipped members without a receive directory: " + chain.get(1));
+        assertThat(toAll.progressNow()).returns(1, TransferProgress::members).returns(0, TransferProgress::failed);
+        assertThat(party.at("a").transfers().get(0).outcome()).contains(TransferStatus.Outcome.COMPLETE);
+    }
+
+    @Test
+    void aMemberWithoutReceiveDirectoryFailsIfItIsNamedOrNobodyReceivesTheFile() throws Exception {
+        Nodes.Party party = nodes.party("named-relay", "a", "b", "c");
+        Path file = nodes.file("named-relay.bin", 300_000);
+
+        Map<String, MemberResult> nobody = Nodes.results(party.at("a").send(file));
+        party.receiveAt("c");
+        Map<String, MemberResult> named =
+                Nodes.results(party.at("a").send(file, SendOptions.defaults().withReceivers(List.of("b", "c"))));
+
+        assertThat(List.of(failed(nobody, "b"), failed(nobody, "c"), failed(named, "b")))
+                .allSatisfy(result -> assertThat(result.detail())
+                        .as("released nodes send the same text")
+                        .startsWith("no receive directory is set: set banyan.bulk.receive-directory")
+                        .contains("receiveInto"));
+        party.assertReceived(file, "c");
     }
 
     @Test

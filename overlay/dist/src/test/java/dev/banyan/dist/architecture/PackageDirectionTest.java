@@ -344,6 +344,7 @@ class PackageDirectionTest {
                         "overlay.membership",
                         "overlay.recipients",
                         "overlay.release..",
+                        "overlay.text",
                         "overlay.signing",
                         "tree.config",
                         "tree.protocol"),

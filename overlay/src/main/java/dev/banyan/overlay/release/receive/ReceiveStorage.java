@@ -11,9 +11,12 @@ import java.util.function.Supplier;
 
 /** Where one group stores the files and directories that it receives on this node, and the hooks that run for them. Any thread. */
 public final class ReceiveStorage {
-    /** Why a member without a receive directory fails a transfer. */
+    /** The start of {@link #NO_DIRECTORY} in every release. Sources match on it, so it must not change. */
+    public static final String NO_DIRECTORY_PREFIX = "no receive directory is set:";
+
+    /** The result that a member without a receive directory reports. */
     public static final String NO_DIRECTORY =
-            "no receive directory is set: set banyan.bulk.receive-directory, or call Group.receiveInto; to use the node as a relay only, leave it out with --where";
+            NO_DIRECTORY_PREFIX + " set banyan.bulk.receive-directory, or call Group.receiveInto";
 
     private final ReceivedDirectories directories;
     private final ReceivedFiles files;

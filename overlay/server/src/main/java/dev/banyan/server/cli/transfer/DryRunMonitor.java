@@ -38,6 +38,7 @@ final class DryRunMonitor {
             Waiting.pause(POLL_INTERVAL);
             report = client.transfers().progress(begun.id());
         }
+        TransferMonitor.printNewNotes(console, begun, report);
         if (json) {
             console.printJson(report);
         } else if (report.rehearsal() != null) {

@@ -71,6 +71,7 @@ public final class TransferMonitor {
         }
         begun.notes().forEach(note -> console.note("banyan: " + note));
         SendReport report = wait.isNone() ? begun : withCrossSite(client, watcher.get());
+        printNewNotes(console, begun, report);
         if (json) {
             console.printJson(report);
         } else if (wait.isNone()) {
@@ -83,6 +84,13 @@ public final class TransferMonitor {
         } else if (!wait.isNone()) {
             requireSome(report);
         }
+    }
+
+    /** Prints the notes that were added while the transfer ran. */
+    static void printNewNotes(Console console, SendReport begun, SendReport last) {
+        last.notes().stream()
+                .filter(note -> !begun.notes().contains(note))
+                .forEach(note -> console.note("banyan: " + note));
     }
 
     /** The figure is only informative, so a failure to get it does not fail the transfer. */

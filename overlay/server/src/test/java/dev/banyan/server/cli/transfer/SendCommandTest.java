@@ -149,6 +149,16 @@ class SendCommandTest extends AdminCommandTest {
     }
 
     @Test
+    void aNoteThatArrivesWithTheResultsIsPrinted() {
+        String done = json(report(4, 4, 0, 4 * FILE_BYTES, true, null, List.of()))
+                .replace("\"notes\":[]", "\"notes\":[\"skipped members without a receive directory: relay\"]");
+        admin.answers(SEND, 202, json(begun())).answers(LOOK, 200, done);
+
+        assertThat(run("send", "README.md")).isEqualTo(ExitCode.OK);
+        assertThat(recorded.err()).containsOnlyOnce("banyan: skipped members without a receive directory: relay");
+    }
+
+    @Test
     void failedRecipientsAreListedWithOutcomeAndReason() {
         List<Missing> missing = List.of(
                 new Missing("node-3", "FAILED", "no space left on device"), new Missing("node-44", "GONE", "it died"));
