@@ -104,9 +104,9 @@ public interface Group {
      * Sends a file or directory to all other members, or to the recipients that the options select. It must not be
      * modified during the transfer. Use {@link #awaitMembers} to wait for the recipients to join first.
      *
-     * <p>A transfer supersedes earlier ones of the same name. If this node is still sending one, it is cancelled, and
-     * the members that lack the old file receive the new one. If two nodes send the same name concurrently, the send
-     * that started later wins, and the earlier file is no longer offered to members that join late.
+     * <p>A transfer supersedes earlier ones of the same name on its recipients, whichever node has sent them and
+     * whichever finishes first. If it addresses all recipients of an earlier one, that one is cancelled and no longer
+     * offered to members that join late.
      *
      * <p>For a directory, this method blocks while it lists the entries: about ten seconds per million.
      *

@@ -98,6 +98,41 @@ class FileOrderNodesTest {
     }
 
     @Test
+    void aCanaryLeavesTheRunningSendOfItsSourceToTheOtherMembers() throws Exception {
+        Nodes.Party party = party("canary");
+        Path stable = nodes.file("stable.bin", 3_000_000);
+        Path canary = nodes.file("canary.bin", 3_000_000);
+        Transfer earlier = party.at("a").send(stable, SendOptions.defaults().withLimit(400_000));
+        party.awaitBegun("b", 0);
+
+        Nodes.assertVerified(
+                party.at("a").send(canary, "stable.bin", SendOptions.defaults().withReceivers(List.of("c"))), "c");
+        earlier.limit(0);
+
+        assertThat(Nodes.results(earlier).get("c").detail()).contains("superseded");
+        assertThat(in().resolve("stable.bin")).hasSameBinaryContentAs(canary);
+        assertThat(directory.resolve("canary/stable.bin")).hasSameBinaryContentAs(stable);
+    }
+
+    @Test
+    void aMemberThatJoinsAfterACanaryReleaseGetsTheReleaseForAll() throws Exception {
+        Nodes.Party party = nodes.party("late", "a", "b");
+        party.receiveAt("b");
+        Path app = Files.createDirectory(directory.resolve("app"));
+        Path next = Files.createDirectories(directory.resolve("next/app"));
+        Path stable = Files.move(nodes.file("stable", 300_000), app.resolve("version"));
+        Files.writeString(next.resolve("version"), "canary");
+        Nodes.assertVerified(party.at("a").send(app), "b");
+        Nodes.assertVerified(party.at("a").send(next, SendOptions.defaults().withReceivers(List.of("b"))), "b");
+
+        party.add("c");
+
+        await().atMost(SOON).until(() -> Files.exists(in().resolve("app/version")));
+        assertThat(in().resolve("app/version")).hasSameBinaryContentAs(stable);
+        assertThat(party.target("b").resolve("app/version")).hasContent("canary");
+    }
+
+    @Test
     void slowInputIsSupersededByAFileThatIsSentBeforeItEnds() throws Exception {
         Nodes.Party party = party("piped");
         CompletableFuture<ByteString> input = new CompletableFuture<>();

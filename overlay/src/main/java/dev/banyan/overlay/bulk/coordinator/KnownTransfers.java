@@ -98,11 +98,12 @@ final class KnownTransfers {
         return Collections.unmodifiableCollection(active.values());
     }
 
-    /** A later transfer of a file of that name by the same source; null if there is none. */
+    /** A later transfer of a file of that name by the same source, which ends this one; null if there is none. */
     @Nullable
     TransferRecord newerThan(TransferHeader header) {
         return active.values().stream()
                 .filter(transfer -> transfer.header.supersedes(header))
+                .filter(transfer -> !(transfer.sparesEarlier && transfer.header.omitsRecipientsOf(header)))
                 .findFirst()
                 .orElse(null);
     }

@@ -59,16 +59,34 @@ final class Lifecycle {
             refuse(header.id(), supersededBy(later.get().header));
             return;
         }
-        endSuperseded(header);
-        withdrawFor(header);
+        boolean sparesEarlier = canSpareEarlier(header);
+        endSuperseded(header, sparesEarlier);
+        withdrawFor(header, sparesEarlier, nowNanos);
         Optional<String> noRoom = transfers.noRoom(header);
         if (noRoom.isPresent()) {
             refuse(header.id(), noRoom.get());
         } else {
             TransferLimit limit =
                     limitBitsPerSecond == 0 ? TransferLimit.NONE : TransferLimit.NONE.next(limitBitsPerSecond);
-            begin(header, Optional.empty(), limit, content, Optional.empty(), nowNanos);
+            begin(header, Optional.empty(), limit, content, Optional.empty(), sparesEarlier, nowNanos);
         }
+    }
+
+    /** Whether the transfer replaces others on only some of their recipients, and those can tell that it is the later one. */
+    private boolean canSpareEarlier(TransferHeader header) {
+        List<TransferHeader> wider = transfers.view().stream()
+                .map(transfer -> transfer.header)
+                .filter(other -> header.competesWith(other) && header.omitsRecipientsOf(other))
+                .toList();
+        return !wider.isEmpty() && wider.stream().allMatch(header::follows);
+    }
+
+    /** A member of an earlier release has ended the transfers that this one spares, so all members do. */
+    void stopSparing(TransferRecord transfer, long nowNanos) {
+        transfer.sparesEarlier = false;
+        neighbourhood.peers().forEach(transfer::announce);
+        endSuperseded(transfer.header, false);
+        withdrawFor(transfer.header, false, nowNanos);
     }
 
     /**
@@ -104,19 +122,25 @@ final class Lifecycle {
     /**
      * Ends the transfers that another one of the same name makes obsolete: a file, release or rollback of this node that all its recipients would
      * reject, and an offer, which could reach late members after the newer file.
+     *
+     * @param sparesEarlier as {@link TransferRecord#sparesEarlier}
      */
-    void withdrawFor(TransferHeader newer) {
+    void withdrawFor(TransferHeader newer, boolean sparesEarlier, long nowNanos) {
 
         for (TransferRecord transfer : List.copyOf(transfers.view())) {
             TransferHeader header = transfer.header;
-            boolean competes = header.competesWith(newer) && !header.stamp().isAfter(newer.stamp());
-            if (competes && transfer.isOnlyOnOffer()) {
+            boolean competes = !header.id().equals(newer.id())
+                    && header.competesWith(newer) && !header.stamp().isAfter(newer.stamp());
+            boolean isSpared = competes && sparesEarlier && newer.omitsRecipientsOf(header);
+            if (competes && !isSpared && transfer.isOnlyOnOffer()) {
                 withdraw(
                         transfer,
                         "superseded by a newer " + newer.fileName() + " from "
                                 + newer.source().name());
             } else if (transfer.isSource && newer.obsoletes(header)) {
                 withdraw(transfer, supersededBy(newer));
+            } else if (transfer.isSource && isSpared) {
+                transfer.spared(nowNanos);
             }
         }
     }
@@ -136,6 +160,7 @@ final class Lifecycle {
      *
      * @param learntFrom the neighbour who announced it; empty at the source
      * @param trace that neighbour's part in the trace of the transfer
+     * @param sparesEarlier as {@link TransferRecord#sparesEarlier}
      */
     TransferRecord begin(
             TransferHeader header,
@@ -143,9 +168,11 @@ final class Lifecycle {
             TransferLimit limit,
             Optional<InlineContent> content,
             Optional<String> trace,
+            boolean sparesEarlier,
             long nowNanos) {
         TransferRecord transfer = transfers.add(header, limit);
         transfer.trace = trace;
+        transfer.sparesEarlier = sparesEarlier;
         if (transfer.takesPart) {
             effects.accept(new CoordinatorEffect.Start(header, learntFrom, content, trace));
         }
@@ -270,10 +297,12 @@ final class Lifecycle {
     /**
      * The source sends a file of the name anew: what it sent before would only come in its way, or even take its place. What there is of
      * that stays for the new transfer. Every member does so when it hears of the new one, so nothing is passed on.
+     *
+     * @param sparesEarlier as {@link TransferRecord#sparesEarlier}
      */
-    void endSuperseded(TransferHeader header) {
+    void endSuperseded(TransferHeader header, boolean sparesEarlier) {
         for (TransferRecord transfer : List.copyOf(transfers.view())) {
-            if (header.supersedes(transfer.header)) {
+            if (header.supersedes(transfer.header) && !(sparesEarlier && header.omitsRecipientsOf(transfer.header))) {
                 String reason = header.isOpen()
                         ? "another member took over the download"
                         : "superseded by a newer " + header.fileName();

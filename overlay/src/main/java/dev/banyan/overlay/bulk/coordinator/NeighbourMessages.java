@@ -67,7 +67,8 @@ final class NeighbourMessages {
             }
             // Where the source seemed gone, an island perhaps, it is back, or somebody knows a way to it.
             transfers.forgetEnd(id);
-            lifecycle.endSuperseded(message.header());
+            boolean sparesEarlier = message.sparesEarlier().orElse(false);
+            lifecycle.endSuperseded(message.header(), sparesEarlier);
             Optional<String> wrong = wrong(message);
             if (wrong.isPresent()) {
                 lifecycle.refuse(id, "announced by " + from + wrong.get());
@@ -76,16 +77,20 @@ final class NeighbourMessages {
             TransferRecord transfer = transfers.get(id);
             boolean wasKnown = transfer != null;
             if (transfer == null) {
-                lifecycle.withdrawFor(message.header());
+                lifecycle.withdrawFor(message.header(), sparesEarlier, nowNanos);
                 transfer = lifecycle.begin(
                         message.header(),
                         Optional.of(from),
                         message.limit(),
                         message.content(),
                         message.trace(),
+                        sparesEarlier,
                         nowNanos);
             } else {
                 heardLimit(transfer, message.limit());
+                if (transfer.sparesEarlier && !sparesEarlier) {
+                    lifecycle.stopSparing(transfer, nowNanos);
+                }
             }
             if (role == LinkRole.PARENT && !transfer.isKnownTo(from)) {
                 lifecycle.tellNames(transfer, from);
@@ -267,11 +272,14 @@ final class NeighbourMessages {
             }
         }
 
-        /** Whether it is not over: this node is the source, or has another way to one that only seems gone. */
+        /**
+         * Whether it is not over: this node is the source, or has another way to one that only seems gone. A spared transfer can also be ended
+         * by a member of an earlier release.
+         */
         private boolean knowsBetter(TransferRecord transfer, TransferMessage.Ended message) {
             boolean otherWay =
                     transfer.towardsSource().filter(way -> !way.equals(from)).isPresent();
-            return transfer.isSource || (message.sourceGone() && otherWay);
+            return message.sourceGone() ? transfer.isSource || otherWay : transfer.isSource && !transfer.isSpared();
         }
 
         @Override

@@ -25,6 +25,7 @@ public sealed interface TransferMessage {
      * @param limit the newest that the sender has heard of
      * @param content of a small file, where it is told for the first time
      * @param trace the sender's part in the trace of the transfer, if that is traced: {@code traceparent} of W3C Trace Context
+     * @param sparesEarlier present if earlier transfers of the name continue for their other recipients; see {@link TransferRecord#sparesEarlier}
      */
     record Announce(
             TransferHeader header,
@@ -32,7 +33,8 @@ public sealed interface TransferMessage {
             boolean complete,
             TransferLimit limit,
             Optional<InlineContent> content,
-            Optional<String> trace)
+            Optional<String> trace,
+            Optional<Boolean> sparesEarlier)
             implements TransferMessage {
         /** Longer ones are of a later version, and the transfer goes on without. */
         private static final int TRACE_CHARS_MAX = 128;
@@ -41,19 +43,19 @@ public sealed interface TransferMessage {
             trace = trace.filter(part -> part.length() <= TRACE_CHARS_MAX);
         }
 
-        /** Of a transfer that is not traced. */
+        /** Of a transfer that is not traced and spares no earlier one. */
         public Announce(
                 TransferHeader header,
                 boolean sourceBelow,
                 boolean complete,
                 TransferLimit limit,
                 Optional<InlineContent> content) {
-            this(header, sourceBelow, complete, limit, content, Optional.empty());
+            this(header, sourceBelow, complete, limit, content, Optional.empty(), Optional.empty());
         }
 
         /** The same with another part in the trace. */
         public Announce tracedAs(Optional<String> part) {
-            return new Announce(header, sourceBelow, complete, limit, content, part);
+            return new Announce(header, sourceBelow, complete, limit, content, part, sparesEarlier);
         }
 
         @Override

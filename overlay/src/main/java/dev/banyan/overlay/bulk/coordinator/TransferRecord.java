@@ -100,6 +100,15 @@ final class TransferRecord {
     /** The last received first, because a node of an earlier release keeps only one. The recipient verifies them; relays do not. */
     final List<TransferSignature> signatures = new ArrayList<>();
 
+    /**
+     * Whether earlier transfers of the name continue for the recipients that this one omits, as after a canary release. Earlier releases end
+     * them regardless, and announce this transfer without the flag. That clears it on every member, so that no source waits for them.
+     */
+    boolean sparesEarlier;
+
+    /** At the source: when the offer ends at the latest, because a later transfer has spared it. */
+    private long sparedUntilNanos = TreeProtocol.NEVER;
+
     /** What was last announced. */
     private boolean announcedSourceBelow;
     /** Neighbours that told all of the file with its announcement, or were told it: no link is needed with them. */
@@ -226,7 +235,8 @@ final class TransferRecord {
         neighbourhood.tell(
                 peer,
                 new TransferMessage.Announce(
-                        header.announced(), announcedSourceBelow, results.hasFile(), limit, content, trace));
+                        header.announced(), announcedSourceBelow, results.hasFile(), limit, content, trace,
+                        sparesEarlier ? Optional.of(true) : Optional.empty()));
         signatures.forEach(known -> neighbourhood.tell(peer, new TransferMessage.Signed(header.id(), known)));
         if (content.isPresent()) {
             inlinePeers.add(peer);
@@ -451,6 +461,19 @@ final class TransferRecord {
         }
     }
 
+    /**
+     * A later transfer has replaced this one on some recipients. Late members no longer extend the offer, so it does not outlast the later one
+     * and reach a member that has forgotten both.
+     */
+    void spared(long nowNanos) {
+        sparedUntilNanos = Math.min(sparedUntilNanos, nowNanos + keepNanos());
+        markDirty();
+    }
+
+    boolean isSpared() {
+        return sparedUntilNanos != TreeProtocol.NEVER;
+    }
+
     private long keepNanos() {
         return header.kind().offerTime(settings.keep()).toNanos();
     }
@@ -482,7 +505,10 @@ final class TransferRecord {
 
     /** When the transfer ends. Members go on offering a file for as long as its source would have, had it stayed. */
     private long deadlineNanos() {
-        boolean isOffered = !isSource && idleNanos != TreeProtocol.NEVER && !header.isOpen();
+        if (isSource) {
+            return results.isComplete() ? Math.min(endNanos, sparedUntilNanos) : endNanos;
+        }
+        boolean isOffered = idleNanos != TreeProtocol.NEVER && !header.isOpen();
         return isOffered ? Math.max(endNanos, idleNanos + keepNanos()) : endNanos;
     }
 

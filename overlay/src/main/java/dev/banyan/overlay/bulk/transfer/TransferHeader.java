@@ -242,12 +242,21 @@ public record TransferHeader(
         return !isOpen() && !other.isOpen() && fileName.equals(other.fileName) && recipients.overlap(other.recipients);
     }
 
-    /** Whether both are files, or both directories, of one name, and this is the later one and addresses all recipients of the other. */
-    public boolean obsoletes(TransferHeader other) {
+    /** Whether both are files, or both directories, of one name, and this is known to be the later one. */
+    public boolean follows(TransferHeader other) {
         return fileName.equals(other.fileName)
                 && kind.isDirectory() == other.kind.isDirectory()
-                && stamp().isAfter(other.stamp())
-                && recipients.includeAll(other.recipients);
+                && stamp().isAfter(other.stamp());
+    }
+
+    /** Whether this {@link #follows} the other and addresses all its recipients. */
+    public boolean obsoletes(TransferHeader other) {
+        return follows(other) && recipients.includeAll(other.recipients);
+    }
+
+    /** Whether the other has recipients that this one lacks. Only announced names count, so that all members agree. */
+    public boolean omitsRecipientsOf(TransferHeader other) {
+        return !recipients.announced().includeAll(other.recipients.announced());
     }
 
     /** Whether the other is a single file that was sent later, although its ID is earlier. Piped input gets its ID with its first chunk. */
