@@ -108,7 +108,8 @@ public interface Group {
      * whichever finishes first. If it addresses all recipients of an earlier one, that one is cancelled and no longer
      * offered to members that join late.
      *
-     * <p>For a directory, this method blocks while it lists the entries: about ten seconds per million.
+     * <p>For a directory, this method blocks while it lists the entries: about ten seconds per million. While
+     * this node is attaching to the group's tree, any send blocks for up to 2 s to learn of earlier transfers.
      *
      * @throws OverlayException if the file or directory cannot be read
      */

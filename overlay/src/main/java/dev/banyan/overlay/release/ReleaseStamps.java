@@ -8,6 +8,9 @@ import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 
 /**
@@ -21,7 +24,9 @@ public final class ReleaseStamps {
     private final Questions<String, Long> questions;
     private final ToLongFunction<String> applied;
     private final ReleaseClock clock = new ReleaseClock();
-    private volatile boolean knowsOffers;
+
+    /** Completes when a tree neighbour has announced what is on offer, or when a send has waited for that in vain. */
+    private final AtomicReference<CompletableFuture<Boolean>> offersKnown = new AtomicReference<>(new CompletableFuture<>());
 
     /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
     public ReleaseStamps(QueryService desk, ToLongFunction<String> applied) {
@@ -46,17 +51,25 @@ public final class ReleaseStamps {
 
     /** Whether a tree neighbour is connected and has announced what is on offer. */
     public void knowsOffers(boolean knows) {
-        knowsOffers = knows;
+        if (knows) {
+            offersKnown.get().complete(true);
+        } else {
+            offersKnown.updateAndGet(known -> known.isDone() ? new CompletableFuture<>() : known);
+        }
     }
 
     /**
-     * The reading for a file that is sent now: higher than those of all transfers on offer, the only ones it is compared with. Does not block.
+     * The reading for a file that is sent now: higher than those of all transfers on offer, the only ones it is compared with. A node that is
+     * attaching to the tree blocks until it knows those, for a few seconds at most. After that, its wall clock orders the file.
      *
-     * @return 0 while this node cannot know those, so that the send is not mistaken for an earlier one
+     * @param isAlone whether the group has no other member to wait for
      */
-    public long nextForFile() {
+    public long nextForFile(boolean isAlone) {
+        if (!isAlone) {
+            offersKnown.get().completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+        }
         synchronized (clock) {
-            return knowsOffers ? clock.next(System.currentTimeMillis()) : 0;
+            return clock.next(System.currentTimeMillis());
         }
     }
 

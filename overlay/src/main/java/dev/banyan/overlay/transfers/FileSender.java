@@ -120,7 +120,7 @@ public final class FileSender implements ReleaseSender {
             if (Files.isDirectory(file)) {
                 return sendDirectory(file, fileName, recipients, options);
             }
-            long stamp = options.rehearsal() ? 0 : stamps.nextForFile();
+            long stamp = options.rehearsal() ? 0 : fileStamp();
             SourceFile source = SourceFile.open(file, FileOpener.SYSTEM);
             return beginFile(fileName, source, source.metadata(), stamp, recipients, options);
         } catch (StoreException e) {
@@ -140,6 +140,11 @@ public final class FileSender implements ReleaseSender {
             outgoing.note(AttributeCheck.ofFile(file));
         }
         return transfer;
+    }
+
+    /** An edge node learns of the other members only over its tree link. */
+    private long fileStamp() {
+        return stamps.nextForFile(members.count() <= 1 && !wiring.self().isEdge());
     }
 
     private Transfer sendDirectory(Path directory, String name, RecipientSet recipients, SendOptions options)
@@ -234,7 +239,7 @@ public final class FileSender implements ReleaseSender {
         }
         RecipientSet recipients = recipients(fileName, options);
         // Now, so that slow input does not overtake a send that begins before its first chunk is complete.
-        long stamp = stamps.nextForFile();
+        long stamp = fileStamp();
         TransferTracer.Caller caller = traces.caller();
         return new Spool.Sender() {
             @Override

@@ -33,11 +33,13 @@ class FileSenderTest {
         TransferWiring wiring =
                 group.wiring(new TransferFactory(null, disk, BulkSettings.from(bulk), null, null, System::nanoTime));
         List<GroupTransfers.Sending> submitted = new ArrayList<>();
+        ReleaseStamps stamps = new ReleaseStamps(new QueryService(1000, null), name -> 0);
+        stamps.knowsOffers(true);
         FileSender sender = new FileSender(
                 wiring,
                 (send, content, limit) -> submitted.add(send),
                 new TwoMembers(),
-                new ReleaseStamps(new QueryService(1000, null), name -> 0),
+                stamps,
                 PatchHandler.Offers.NONE);
 
         Transfer transfer =

@@ -137,12 +137,23 @@ final class Lifecycle {
                         transfer,
                         "superseded by a newer " + newer.fileName() + " from "
                                 + newer.source().name());
-            } else if (transfer.isSource && newer.obsoletes(header)) {
+            } else if (transfer.isSource && (newer.obsoletes(header) || (competes && isPresumedLater(newer, header)))) {
                 withdraw(transfer, supersededBy(newer));
             } else if (transfer.isSource && isSpared) {
                 transfer.spared(nowNanos);
             }
         }
+    }
+
+    /**
+     * Whether a transfer without a clock reading obsoletes a running one of this node. This node knew all earlier transfers when it took its
+     * own reading, so the other is later or concurrent. If both continued, members could commit them in different orders, and both would succeed.
+     */
+    private static boolean isPresumedLater(TransferHeader heard, TransferHeader own) {
+        return !heard.stamp().isKnown()
+                && own.stamp().isKnown()
+                && heard.kind().isDirectory() == own.kind().isDirectory()
+                && heard.recipients().includeAll(own.recipients());
     }
 
     private static String supersededBy(TransferHeader later) {

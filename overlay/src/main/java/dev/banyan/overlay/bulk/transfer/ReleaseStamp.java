@@ -15,9 +15,14 @@ public record ReleaseStamp(long millis, String transfer) implements Comparable<R
     private static final Comparator<ReleaseStamp> ORDER =
             Comparator.comparingLong(ReleaseStamp::millis).thenComparing(ReleaseStamp::transfer);
 
+    /** Whether the clock reading is known. */
+    public boolean isKnown() {
+        return millis != 0;
+    }
+
     /** Whether both clock readings are known and this stamp is the later one. */
     public boolean isAfter(ReleaseStamp other) {
-        return other.millis != 0 && compareTo(other) > 0;
+        return other.isKnown() && compareTo(other) > 0;
     }
 
     /** Name of the node that sent the transfer. */

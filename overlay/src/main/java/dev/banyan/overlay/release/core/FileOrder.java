@@ -51,17 +51,20 @@ public final class FileOrder {
      * A transfer that addresses this member is on offer.
      *
      * @param group only senders in one group hear of each other
-     * @param millis its clock reading; 0 if unknown, in which case it neither supersedes nor is superseded
+     * @param millis its clock reading; 0 if an earlier release has omitted it, in which case the order of the announcements decides
      * @return the transfers that are superseded from now on, which may include this one
      */
     public List<Key> announced(Key key, String group, long millis) {
         ReleaseStamp stamp = new ReleaseStamp(millis, key.transfer());
         List<Key> superseded = new ArrayList<>();
+        // A transfer with an outcome is announced again, as after a restart, so its arrival says nothing about its order.
+        boolean isNew = !outcomes.containsKey(key);
         offers.forEach((other, offer) -> {
-            if (!other.target().equals(key.target()) || !offer.group().equals(group)) {
+            if (other.equals(key) || !other.target().equals(key.target()) || !offer.group().equals(group)) {
                 return;
             }
-            if (stamp.isAfter(offer.stamp()) && supersede(other, key)) {
+            boolean isLater = (stamp.isKnown() && offer.stamp().isKnown()) ? stamp.isAfter(offer.stamp()) : isNew;
+            if (isLater && supersede(other, key)) {
                 superseded.add(other);
             } else if (offer.stamp().isAfter(stamp) && supersede(key, other)) {
                 superseded.add(key);

@@ -112,12 +112,40 @@ class ReleaseOffersTest extends OneDirectory {
         neighbours().send(own);
 
         from(PARENT, announce(file(BUILD, 1, 4), false));
-        from(PARENT, announce(file(BUILD, 2, 0), false));
+        from(PARENT, announce(file(BUILD, 2, 0, "x"), false));
         from(PARENT, announce(file(BUILD, 3, 6, "x"), false));
         from(PARENT, announce(release(BUILD, "app", 7), false));
         assertThat(ended()).doesNotContain(own.id());
         from(PARENT, announce(file(BUILD, 8, 8), false));
         assertThat(ended()).contains(own.id());
+    }
+
+    @Test
+    void aSenderEndsItsFileForOneThatAnOlderRelayAnnouncesAfterwards() {
+        TransferHeader own = file(SELF, 1, 5);
+        neighbours().send(own);
+
+        from(PARENT, announce(file(BUILD, 1, 0), false));
+
+        assertThat(ended()).containsExactly(own.id());
+    }
+
+    @Test
+    void aSenderEndsItsReleaseForOneThatAnOlderRelayAnnouncesAfterwards() {
+        TransferHeader own = release(SELF, "app", 5);
+        neighbours().send(own);
+
+        from(PARENT, announce(release(BUILD, "app", 0), false));
+
+        assertThat(ended()).containsExactly(own.id());
+    }
+
+    @Test
+    void afterAPartitionOnlyTheOfferWithTheLowerReadingEnds() {
+        TransferHeader own = file(SELF, 1, 5);
+        membersAttached(members(SELF)).neighbours().send(own);
+
+        assertThat(from(CHILD, announce(file(BUILD, 1, 6), true)).running.values()).containsExactly(file(BUILD, 1, 6));
     }
 
     @Test

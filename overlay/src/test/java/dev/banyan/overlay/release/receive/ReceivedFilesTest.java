@@ -21,6 +21,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ReceivedFilesTest {
@@ -102,9 +103,41 @@ class ReceivedFilesTest {
     }
 
     @Test
-    void sendsWithoutAReadingOrInAnotherGroupAreNotCompared() throws IOException {
+    void bothSidesOfAPartitionKeepTheFileWithTheHigherReading() throws IOException {
+        finish(announce("left", "a", 1), "lower");
+        finish(announce("left", "b", 2), "higher");
+        assertThat(in.resolve("f")).hasContent("higher");
+
+        finish(announce("right", "d", 2), "higher");
+        assertThatThrownBy(() -> finish(announce("right", "c", 1), "lower")).hasMessageContaining("superseded");
+        assertThat(in.resolve("f")).hasContent("higher");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 0", "5, 0", "0, 5"})
+    void withoutBothReadingsTheLaterAnnouncementWins(long earlierMillis, long laterMillis) throws IOException {
+        Delivery slow = announce("b", earlierMillis);
+        finish(announce("a", laterMillis), "later");
+
+        assertThatThrownBy(() -> finish(slow, "earlier")).hasMessageContaining("superseded");
+        assertThat(in.resolve("f")).hasContent("later");
+    }
+
+    @Test
+    void aFinishedSendWithoutAReadingSupersedesNothingAfterARestart() throws IOException {
+        finish(announce("b", 0), "earlier");
+        restart();
+        Delivery later = announce("a", 0);
+        announce("b", 0);
+
+        finish(later, "later");
+
+        assertThat(in.resolve("f")).hasContent("later");
+    }
+
+    @Test
+    void sendsInAnotherGroupAreNotCompared() throws IOException {
         Delivery slow = announce("a", 5);
-        finish(announce("older-node", 0), "1");
         finish(announce("other", "b", 9), "2");
 
         finish(slow, "3");
