@@ -26,7 +26,8 @@ public final class ReleaseStamps {
     private final ReleaseClock clock = new ReleaseClock();
 
     /** Completes when a tree neighbour has announced what is on offer, or when a send has waited for that in vain. */
-    private final AtomicReference<CompletableFuture<Boolean>> offersKnown = new AtomicReference<>(new CompletableFuture<>());
+    private final AtomicReference<CompletableFuture<Boolean>> offersKnown =
+            new AtomicReference<>(new CompletableFuture<>());
 
     /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
     public ReleaseStamps(QueryService desk, ToLongFunction<String> applied) {
@@ -66,7 +67,10 @@ public final class ReleaseStamps {
      */
     public long nextForFile(boolean isAlone) {
         if (!isAlone) {
-            offersKnown.get().completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).join();
+            offersKnown
+                    .get()
+                    .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
         }
         synchronized (clock) {
             return clock.next(System.currentTimeMillis());

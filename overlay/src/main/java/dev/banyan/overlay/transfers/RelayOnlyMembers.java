@@ -22,14 +22,19 @@ final class RelayOnlyMembers {
     static TransferOutcome omit(TransferHeader header, TransferOutcome outcome) {
         return omitted(header, outcome).isEmpty()
                 ? outcome
-                : outcome.with(outcome.entries().stream().filter(entry -> !isRelayOnly(entry)).toList(), true);
+                : outcome.with(
+                        outcome.entries().stream()
+                                .filter(entry -> !isRelayOnly(entry))
+                                .toList(),
+                        true);
     }
 
     /** Returns a note that names the members that {@link #omit} removes; empty if there are none. */
     static Optional<String> note(TransferHeader header, TransferOutcome outcome) {
         return Optional.of(omitted(header, outcome))
                 .filter(names -> !names.isEmpty())
-                .map(names -> "skipped members without a receive directory: " + NameList.abbreviated(names, LISTED_MAX));
+                .map(names ->
+                        "skipped members without a receive directory: " + NameList.abbreviated(names, LISTED_MAX));
     }
 
     private static List<String> omitted(TransferHeader header, TransferOutcome outcome) {

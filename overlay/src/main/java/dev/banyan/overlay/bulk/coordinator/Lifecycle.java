@@ -130,7 +130,8 @@ final class Lifecycle {
         for (TransferRecord transfer : List.copyOf(transfers.view())) {
             TransferHeader header = transfer.header;
             boolean competes = !header.id().equals(newer.id())
-                    && header.competesWith(newer) && !header.stamp().isAfter(newer.stamp());
+                    && header.competesWith(newer)
+                    && !header.stamp().isAfter(newer.stamp());
             boolean isSpared = competes && sparesEarlier && newer.omitsRecipientsOf(header);
             if (competes && !isSpared && transfer.isOnlyOnOffer()) {
                 withdraw(

@@ -235,7 +235,12 @@ final class TransferRecord {
         neighbourhood.tell(
                 peer,
                 new TransferMessage.Announce(
-                        header.announced(), announcedSourceBelow, results.hasFile(), limit, content, trace,
+                        header.announced(),
+                        announcedSourceBelow,
+                        results.hasFile(),
+                        limit,
+                        content,
+                        trace,
                         sparesEarlier ? Optional.of(true) : Optional.empty()));
         signatures.forEach(known -> neighbourhood.tell(peer, new TransferMessage.Signed(header.id(), known)));
         if (content.isPresent()) {

@@ -57,10 +57,13 @@ public final class FileOrder {
     public List<Key> announced(Key key, String group, long millis) {
         ReleaseStamp stamp = new ReleaseStamp(millis, key.transfer());
         List<Key> superseded = new ArrayList<>();
-        // A transfer with an outcome is announced again, as after a restart, so its arrival says nothing about its order.
+        // A transfer with an outcome is announced again, as after a restart, so its arrival says nothing about its
+        // order.
         boolean isNew = !outcomes.containsKey(key);
         offers.forEach((other, offer) -> {
-            if (other.equals(key) || !other.target().equals(key.target()) || !offer.group().equals(group)) {
+            if (other.equals(key)
+                    || !other.target().equals(key.target())
+                    || !offer.group().equals(group)) {
                 return;
             }
             boolean isLater = (stamp.isKnown() && offer.stamp().isKnown()) ? stamp.isAfter(offer.stamp()) : isNew;

@@ -145,7 +145,8 @@ class ReleaseOffersTest extends OneDirectory {
         TransferHeader own = file(SELF, 1, 5);
         membersAttached(members(SELF)).neighbours().send(own);
 
-        assertThat(from(CHILD, announce(file(BUILD, 1, 6), true)).running.values()).containsExactly(file(BUILD, 1, 6));
+        assertThat(from(CHILD, announce(file(BUILD, 1, 6), true)).running.values())
+                .containsExactly(file(BUILD, 1, 6));
     }
 
     @Test
