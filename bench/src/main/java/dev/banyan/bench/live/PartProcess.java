@@ -1,5 +1,6 @@
 package dev.banyan.bench.live;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.banyan.tree.config.Durations;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -20,9 +22,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A part in its process, as the benchmark sees it. Any thread. */
 public final class PartProcess {
+    private static final Logger LOG = LoggerFactory.getLogger(PartProcess.class);
+
     private static final int LOG_LINES_SHOWN = 3;
     /** As it appears in a log line. */
     private static final String ERROR = " ERROR ";
@@ -116,12 +122,22 @@ public final class PartProcess {
         try (BufferedReader answers =
                 new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
             for (String line = answers.readLine(); line != null; line = answers.readLine()) {
-                answered(Wire.read(line, Wire.Answer.class));
+                answerIn(line).ifPresent(this::answered);
             }
         } catch (IOException e) {
             return; // the process is being killed
         } finally {
             failAll();
+        }
+    }
+
+    /** The JVM and its agents, such as a profiler, write to standard output too. */
+    private Optional<Wire.Answer> answerIn(String line) {
+        try {
+            return Optional.ofNullable(Wire.read(line, Wire.Answer.class));
+        } catch (JsonProcessingException e) {
+            LOG.debug("{} printed: {}", name, line);
+            return Optional.empty();
         }
     }
 

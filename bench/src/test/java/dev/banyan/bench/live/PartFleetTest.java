@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class PartFleetTest {
@@ -91,6 +92,18 @@ class PartFleetTest {
     void aWarningOfTheJvmIsNoAnswer() {
         try (PartFleet fleet = new PartFleet()) {
             PartProcess part = fleet.start("warned", Echo.class, List.of("-Xmx32m", "-Xmn64m"));
+
+            assertThat(part.await("echo", Wire.object().put("x", 7), SOON).details())
+                    .isEqualTo(Wire.object().put("x", 7));
+        }
+    }
+
+    @Test
+    void theOutputOfAProfilerIsNoAnswer(@TempDir Path directory) {
+        try (PartFleet fleet = new PartFleet()) {
+            // The flight recorder announces its recording on standard output, as native agents do.
+            String record = "-XX:StartFlightRecording=filename=" + directory.resolve("part.jfr");
+            PartProcess part = fleet.start("profiled", Echo.class, List.of("-Xmx64m", record));
 
             assertThat(part.await("echo", Wire.object().put("x", 7), SOON).details())
                     .isEqualTo(Wire.object().put("x", 7));
