@@ -7,6 +7,7 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -29,20 +30,23 @@ public final class ControlChannel implements TreePost {
     private final ScheduledExecutorService delayed;
     private final int knownMax;
     private final EdgeChannel edges;
+    private final Predicate<NodeId> refused;
     private volatile @Nullable Carrier carrier;
     private volatile boolean cut;
 
     /**
      * @param delayed one thread, so that equal delays keep the order
      * @param knownMax most resolved references that are remembered
+     * @param refused selects the nodes whose mail is dropped; must not block
      */
     public ControlChannel(
-            String group, Delay delay, ScheduledExecutorService delayed, int knownMax, EdgeChannel edges) {
+            String group, Delay delay, ScheduledExecutorService delayed, int knownMax, EdgeChannel edges, Predicate<NodeId> refused) {
         this.group = group;
         this.delay = delay;
         this.delayed = delayed;
         this.knownMax = knownMax;
         this.edges = edges;
+        this.refused = refused;
     }
 
     /** The group's access to mail links and seeds. */
@@ -71,6 +75,11 @@ public final class ControlChannel implements TreePost {
         } else if (!delayed.isShutdown()) {
             delayed.schedule(() -> deliver(mail), nanos, TimeUnit.NANOSECONDS);
         }
+    }
+
+    @Override
+    public boolean accepts(NodeId sender) {
+        return !refused.test(sender);
     }
 
     /** Drops all mail from now on, as the network does for a node that has died. */

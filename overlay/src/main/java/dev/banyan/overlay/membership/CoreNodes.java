@@ -68,6 +68,16 @@ public final class CoreNodes implements CoreCluster {
     }
 
     @Override
+    public synchronized boolean refuses(String controlAddress) {
+        return directory.refuses(controlAddress);
+    }
+
+    @Override
+    public synchronized boolean hasOldNodes() {
+        return directory.hasOldNodes();
+    }
+
+    @Override
     public synchronized Optional<String> edgeObstacle() {
         return directory.edgeObstacle(nanoClock.getAsLong());
     }

@@ -522,7 +522,8 @@ public final class OverlayNode implements Overlay {
                 KNOWN_PEERS_MAX,
                 mail.channel(
                         group,
-                        core -> Optional.ofNullable(groups.get(group)).flatMap(member -> member.linkAddressOf(core))));
+                        core -> Optional.ofNullable(groups.get(group)).flatMap(member -> member.linkAddressOf(core))),
+                sender -> cluster.isPresent() && cluster.get().refuses(sender.address()));
         Incarnations incarnations = new Incarnations(group);
         GroupMember member =
                 GroupMember.join(group, incarnations.begin(again), services, incarnations, channel, system);

@@ -85,7 +85,7 @@ public final class TreeBuilder extends AbstractBehavior<TreeBuilder.Command> {
     }
 
     private Behavior<Command> onMail(TreeMail mail) {
-        if (!mail.to().equals(wiring.self())) {
+        if (!mail.to().equals(wiring.self()) || !wiring.post().accepts(mail.from())) {
             return this;
         }
         if (mail.message() instanceof AttachMessage) {

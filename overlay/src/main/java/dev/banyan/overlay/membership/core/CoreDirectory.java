@@ -5,8 +5,10 @@ import dev.banyan.tree.protocol.WireVersions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -34,10 +36,14 @@ public final class CoreDirectory {
 
     private static final int NAMED_MAX = 10;
 
+    private static final int OLD_ADDRESSES_MAX = 1024;
+
     private final CoreCluster.Core self;
     private final int formerPeers;
     private final boolean foundsAlone;
     private final TreeMap<String, CoreGreeting> greetings = new TreeMap<>();
+    /** The addresses at which an old node was seen last, in or outside the cluster; earliest first. */
+    private final Set<String> oldAddresses = new LinkedHashSet<>();
 
     private long epoch;
     private boolean member;
@@ -89,6 +95,23 @@ public final class CoreDirectory {
         return hasEdges() ? new WireVersions(WireVersions.EDGES, WireVersions.OWN.newest()) : WireVersions.OWN;
     }
 
+    /** See {@link CoreCluster#refuses}. A downed node keeps its trees, and sends their mail from outside the cluster. */
+    public boolean refuses(String controlAddress) {
+        return hasEdges() && oldAddresses.contains(controlAddress);
+    }
+
+    /** See {@link CoreCluster#hasOldNodes}. One that has left the cluster still counts, because it may have been downed alive. */
+    public boolean hasOldNodes() {
+        return !hasEdges() && !oldAddresses.isEmpty();
+    }
+
+    private void seen(String address, boolean old) {
+        oldAddresses.remove(address);
+        if (old && oldAddresses.add(address) && oldAddresses.size() > OLD_ADDRESSES_MAX) {
+            oldAddresses.remove(oldAddresses.iterator().next());
+        }
+    }
+
     /** This node and the other members whose link addresses are known, by control address. */
     public List<CoreCluster.Core> cores() {
         List<CoreCluster.Core> cores = new ArrayList<>();
@@ -134,6 +157,10 @@ public final class CoreDirectory {
                 .sorted(Comparator.comparing(ClusterPeer::address))
                 .toList();
         greetings.keySet().removeIf(address -> !isPeer(address));
+        // A downed member may already have a successor of another version at its address.
+        peers.stream()
+                .filter(peer -> !peer.down())
+                .forEach(peer -> seen(peer.address(), peer.protocol() < WireVersions.EDGES));
         if (member && 2 * (peers.size() + 1) >= formerSize) {
             oldOutOfReach = List.of();
         }
@@ -147,6 +174,7 @@ public final class CoreDirectory {
     /** A node of version 5 or later has sent or answered a probe. */
     public void greeted(String address, CoreGreeting greeting) {
         epoch = Math.max(epoch, greeting.edgeEpoch());
+        seen(address, false);
         if (isPeer(address)) {
             greetings.put(address, greeting);
         }
@@ -157,6 +185,7 @@ public final class CoreDirectory {
 
     /** An old node has sent or answered a probe, as a member of a cluster that may be about to merge with this one. */
     public void greetedByOld(long nowNanos, String address) {
+        seen(address, true);
         if (!isPeer(address)) {
             oldStranger = address;
             oldStrangerNanos = nowNanos;

@@ -63,6 +63,34 @@ class CoreDirectoryTest {
     }
 
     @Test
+    void anOldNodeStaysRefusedOutsideTheClusterUntilItIsUpgraded() {
+        directory.changed(0, true, List.of(old("b"), current("c")));
+        assertThat(directory.refuses("b:1")).as("before the first edge").isFalse();
+        directory.changed(0, true, List.of());
+        directory.admitEdge(0);
+        directory.greetedByOld(0, "d:1");
+
+        assertThat(List.of("b:1", "c:1", "d:1")).filteredOn(directory::refuses).containsExactly("b:1", "d:1");
+
+        directory.greeted("b:1", greeting(1, false));
+        directory.changed(0, true, List.of(peer("b", 4, "Down", false), current("d")));
+        assertThat(List.of("b:1", "d:1")).noneMatch(directory::refuses);
+    }
+
+    @Test
+    void anOldNodeMayBeInATreeUntilItIsUpgradedOrEdgesAreAdmitted() {
+        directory.changed(0, true, List.of(old("b")));
+        directory.changed(0, true, List.of());
+        assertThat(directory.hasOldNodes()).isTrue();
+        directory.changed(0, true, List.of(current("b")));
+        assertThat(directory.hasOldNodes()).isFalse();
+
+        directory.admitEdge(0);
+        directory.greetedByOld(0, "c:1");
+        assertThat(directory.hasOldNodes()).isFalse();
+    }
+
+    @Test
     void theFirstEdgeWaitsWhileTheNodeMayNotSeeItsWholeCluster() {
         CoreDirectory restarted = directory("a", 0, 4);
         assertThat(restarted.admitEdge(0).orElseThrow()).contains("has not joined");
