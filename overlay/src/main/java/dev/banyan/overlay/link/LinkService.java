@@ -223,7 +223,7 @@ public final class LinkService implements AutoCloseable {
         runtime.starvedWhile(condition);
     }
 
-    /** Whether the peer of some tree link is short of CPU time. Only edge nodes announce that. Any thread. */
+    /** Whether the peer of some tree link is short of CPU time. Any thread. */
     public boolean hasStarvedNeighbour() {
         return runtime.starvedNeighbours().get() > 0;
     }

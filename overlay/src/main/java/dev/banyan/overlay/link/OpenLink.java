@@ -487,7 +487,7 @@ final class OpenLink implements Link, Stage {
         }
         long now = runtime.now();
         runtime.counters().stalls().late(connection.loop(), now, now - liveness.nextWakeNanos());
-        boolean starved = runtime.isStarved();
+        boolean starved = terms.version() >= WireVersions.EDGES && runtime.isStarved();
         if (liveness.starved(now, starved)) {
             long notice = starved ? LinkLiveness.STARVED : LinkLiveness.RECOVERED;
             sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, notice));

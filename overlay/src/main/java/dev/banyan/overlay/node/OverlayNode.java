@@ -134,9 +134,9 @@ public final class OverlayNode implements Overlay {
         this.disk = new DiskPool(settings.disk(), settings.name());
         this.timer = NodeTimer.of(settings.name(), settings.light());
         clock.start(timer, links);
-        links.starvedWhile(clock::isStarved);
 
         this.cluster = control.cluster(state, links, dataAddress(), clock, groups.values());
+        links.starvedWhile(this::isStarved);
         this.trust = new NodeTrust(
                 new NodeTrust.Wiring(
                         settings,
@@ -224,6 +224,11 @@ public final class OverlayNode implements Overlay {
                             + " its timeouts are extended by that time",
                     Durations.rounded(pause));
         }
+    }
+
+    /** Nodes of protocol version 4 need the full rate, so no node slows down while one may be in its trees. */
+    private boolean isStarved() {
+        return clock.isStarved() && cluster.filter(CoreCluster::hasOldNodes).isEmpty();
     }
 
     /** How often and how long the process stood still since the node started. */
@@ -568,7 +573,7 @@ public final class OverlayNode implements Overlay {
                             || settings.seeds().stream().anyMatch(seed -> !seed.equals(present.address())),
                     clock,
                     // A core node is near the root, where giving up on a slow neighbour would move a large subtree.
-                    cluster.isPresent() ? links::hasStarvedNeighbour : clock::isStarved);
+                    () -> isStarved() || (cluster.isPresent() && links.hasStarvedNeighbour()));
         }
 
         @Override

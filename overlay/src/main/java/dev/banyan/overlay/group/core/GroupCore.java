@@ -292,7 +292,7 @@ public final class GroupCore {
 
     /**
      * This node has become short of CPU time, or has recovered. While starved, it runs its subtree at the rates of an idle tree and does not look
-     * for a better parent. Only in groups with edge nodes, which have no member that needs the full rate.
+     * for a better parent. Only in groups without a member of protocol version 4, which needs the full rate.
      */
     public void starved(long now, boolean starved) {
         begin(now);

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.node.time;
 
-import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
@@ -10,35 +9,19 @@ import java.util.function.LongSupplier;
  * <p>One thread at a time ticks; any thread reads. Arguments are in nanoseconds of a monotonic clock that never stops.
  */
 final class LoopProgress {
-    /** The loop is starved while its ticks are this late on average. */
-    private static final long STARVED_LAG_NANOS = Duration.ofMillis(80).toNanos();
-
-    /** With this cap and weight, a single pause does not count as starvation. */
-    private static final long LAG_CAP_NANOS = Duration.ofMillis(250).toNanos();
-
-    private static final int LAG_WEIGHT = 4;
-
-    /** How long starvation outlasts its last evidence. It doubles whenever starvation returns soon, because doing less may be what ended it. */
-    private static final long HOLD_MIN_NANOS = Duration.ofSeconds(5).toNanos();
-
-    private static final long HOLD_MAX_NANOS = Duration.ofSeconds(80).toNanos();
-
     /** The clock runs until {@code stopsNanos}, and is behind by the time of the pauses. */
     private record State(long stopsNanos, RunningClock.Pauses pauses) {}
 
     private final long toleranceNanos;
+    private final Starvation starvation;
     private volatile State state;
-    private volatile boolean starved;
     private long dueNanos;
-    private long meanLagNanos;
-    private long holdNanos = HOLD_MIN_NANOS;
-    private long calmFromNanos;
 
     /** @param toleranceNanos how late a tick may be before the clock stops */
     LoopProgress(long nowNanos, long toleranceNanos) {
         this.toleranceNanos = toleranceNanos;
         this.dueNanos = nowNanos;
-        this.calmFromNanos = nowNanos - HOLD_MAX_NANOS;
+        this.starvation = new Starvation(nowNanos);
         this.state = new State(nowNanos + toleranceNanos, new RunningClock.Pauses(0, 0));
     }
 
@@ -67,25 +50,13 @@ final class LoopProgress {
                 : new RunningClock.Pauses(
                         known.pauses().count() + 1, known.pauses().nanos() + stoppedNanos);
         state = new State(Math.max(known.stopsNanos(), nowNanos + periodNanos + toleranceNanos), pauses);
-        judge(nowNanos, Math.max(0, nowNanos - dueNanos));
+        starvation.ticked(nowNanos, dueNanos);
         dueNanos = nowNanos + periodNanos;
         return stoppedNanos;
     }
 
-    private void judge(long nowNanos, long lagNanos) {
-        meanLagNanos += (Math.min(lagNanos, LAG_CAP_NANOS) - meanLagNanos) / LAG_WEIGHT;
-        if (meanLagNanos >= STARVED_LAG_NANOS) {
-            if (!starved) {
-                boolean relapse = nowNanos - calmFromNanos < HOLD_MAX_NANOS;
-                holdNanos = relapse ? Math.min(HOLD_MAX_NANOS, 2 * holdNanos) : HOLD_MIN_NANOS;
-            }
-            calmFromNanos = nowNanos + holdNanos;
-        }
-        starved = nowNanos < calmFromNanos;
-    }
-
     boolean isStarved() {
-        return starved;
+        return starvation.isStarved();
     }
 
     RunningClock.Pauses pauses() {

@@ -39,7 +39,11 @@ public final class RunningClock implements NodeClock {
     private final long pauseNanos;
     private final Consumer<Duration> paused;
     private final AtomicReference<State> state;
+    private final Starvation starvation;
     private volatile boolean ticking;
+
+    /** When the next tick is due, in the source's time. Used by one thread at a time. */
+    private long dueNanos;
 
     /**
      * Runs with its source until {@link #startTicking}.
@@ -53,6 +57,7 @@ public final class RunningClock implements NodeClock {
         this.pauseNanos = pause.toNanos();
         this.paused = paused;
         this.state = new AtomicReference<>(new State(source.getAsLong(), tickNanos(), new Pauses(0, 0)));
+        this.starvation = new Starvation(source.getAsLong());
     }
 
     /** How often it must be read for the node to count as running. */
@@ -69,6 +74,9 @@ public final class RunningClock implements NodeClock {
     long tick(boolean idle) {
         long periodNanos = idle ? IDLE_SLOWDOWN * tickNanos() : tickNanos();
         read(periodNanos);
+        long nowNanos = source.getAsLong();
+        starvation.ticked(nowNanos, dueNanos);
+        dueNanos = nowNanos + NodeTimer.alignedDelay(nowNanos, 1, periodNanos);
         return periodNanos;
     }
 
@@ -107,6 +115,7 @@ public final class RunningClock implements NodeClock {
     /** From now on somebody reads it as often as {@link #tickNanos} says. Once. */
     void startTicking() {
         state.set(new State(source.getAsLong(), tickNanos(), new Pauses(0, 0)));
+        dueNanos = source.getAsLong();
         ticking = true;
     }
 
@@ -119,9 +128,8 @@ public final class RunningClock implements NodeClock {
     @SuppressWarnings("FutureReturnValueIgnored") // a tick is rejected only after the node has stopped
     private void keepTicking(ScheduledExecutorService timer, BooleanSupplier idle) {
         if (ticking) {
-            long periodNanos = tick(idle.getAsBoolean());
-            long delay = NodeTimer.alignedDelay(source.getAsLong(), 1, periodNanos);
-            timer.schedule(() -> keepTicking(timer, idle), delay, TimeUnit.NANOSECONDS);
+            tick(idle.getAsBoolean());
+            timer.schedule(() -> keepTicking(timer, idle), dueNanos - source.getAsLong(), TimeUnit.NANOSECONDS);
         }
     }
 
@@ -136,10 +144,9 @@ public final class RunningClock implements NodeClock {
         tickOn(timer, links::isIdle);
     }
 
-    /** A core node may have neighbours that need the full rate. */
     @Override
     public boolean isStarved() {
-        return false;
+        return starvation.isStarved();
     }
 
     @Override

@@ -136,4 +136,26 @@ class RunningClockTest {
 
         assertThat(told).containsExactly(Duration.ofMillis(4_000), Duration.ofMillis(375));
     }
+
+    @Test
+    void lateTicksShowStarvationUntilTheyHaveBeenOnTimeForAWhile() {
+        tickAfter(125, 20);
+        tickAfter(3_000, 1);
+        assertThat(clock.isStarved()).as("after a single pause").isFalse();
+
+        tickAfter(375, 3);
+        assertThat(clock.isStarved()).isTrue();
+
+        tickAfter(125, 39);
+        assertThat(clock.isStarved()).isTrue();
+        tickAfter(125, 8);
+        assertThat(clock.isStarved()).isFalse();
+    }
+
+    private void tickAfter(long millis, int times) {
+        for (int i = 0; i < times; i++) {
+            source.addAndGet(TimeUnit.MILLISECONDS.toNanos(millis));
+            clock.tick(false);
+        }
+    }
 }

@@ -1,0 +1,50 @@
+package dev.banyan.overlay.node.time;
+
+import java.time.Duration;
+
+/**
+ * Decides from the lateness of a periodic tick whether a node is persistently short of CPU time.
+ *
+ * <p>One thread at a time ticks; any thread reads. Arguments are in nanoseconds of a monotonic clock that never stops.
+ */
+final class Starvation {
+    /** A node is starved while its ticks are this late on average. */
+    private static final long STARVED_LAG_NANOS = Duration.ofMillis(80).toNanos();
+
+    /** With this cap and weight, a single pause does not count as starvation. */
+    private static final long LAG_CAP_NANOS = Duration.ofMillis(250).toNanos();
+
+    private static final int LAG_WEIGHT = 4;
+
+    /** How long starvation outlasts its last evidence. It doubles whenever starvation returns soon, because doing less may be what ended it. */
+    private static final long HOLD_MIN_NANOS = Duration.ofSeconds(5).toNanos();
+
+    private static final long HOLD_MAX_NANOS = Duration.ofSeconds(80).toNanos();
+
+    private volatile boolean starved;
+    private long meanLagNanos;
+    private long holdNanos = HOLD_MIN_NANOS;
+    private long calmFromNanos;
+
+    Starvation(long nowNanos) {
+        this.calmFromNanos = nowNanos - HOLD_MAX_NANOS;
+    }
+
+    /** Records a tick that was due at {@code dueNanos}. */
+    void ticked(long nowNanos, long dueNanos) {
+        long lagNanos = Math.max(0, nowNanos - dueNanos);
+        meanLagNanos += (Math.min(lagNanos, LAG_CAP_NANOS) - meanLagNanos) / LAG_WEIGHT;
+        if (meanLagNanos >= STARVED_LAG_NANOS) {
+            if (!starved) {
+                boolean relapse = nowNanos - calmFromNanos < HOLD_MAX_NANOS;
+                holdNanos = relapse ? Math.min(HOLD_MAX_NANOS, 2 * holdNanos) : HOLD_MIN_NANOS;
+            }
+            calmFromNanos = nowNanos + holdNanos;
+        }
+        starved = nowNanos < calmFromNanos;
+    }
+
+    boolean isStarved() {
+        return starved;
+    }
+}
