@@ -75,6 +75,29 @@ class OverloadSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void edgeNodesThatStartStarvedAndBeforeTheirSeedAllJoin(long seed) {
+        SimGroup group = SimGroups.withNice(seed, 4);
+        group.useEdgeNodes(List.of(0));
+        Simulation simulation = group.simulation();
+        SplittableRandom random = new SplittableRandom(seed);
+        List<TreeEvent> events = new ArrayList<>();
+        group.observe((now, node, event) -> events.add(event));
+        for (int i = 0; i < 15; i++) {
+            int index = i;
+            simulation.at(random.nextLong(1, 10_000) * MILLI, "start", () -> {
+                group.join(index, index == 0 ? 1 : 0);
+                simulation.at(simulation.nowNanos() + 1, "starve", () -> starve(simulation, index, random));
+            });
+        }
+
+        simulation.runFor(HALF.multipliedBy(2));
+
+        SimGroups.becomesOneTree(group, Duration.ofSeconds(20));
+        assertThat(events).as(SimGroups.rerun(simulation)).noneMatch(TreeEvent.FoundUnreachable.class::isInstance);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     void aStarvedSuccessorDoesNotDeposeAHealthyRoot(long seed) {
         SimGroup group =
                 SimGroups.grown(SimGroups.withNice(seed, 4), 16, Duration.ofSeconds(2), 1, Duration.ofSeconds(10));
