@@ -17,6 +17,10 @@ class OutboundTreeSimulationTest {
         return SimGroups.seeds(4);
     }
 
+    static LongStream manySeeds() {
+        return SimGroups.seeds(40);
+    }
+
     private static OutboundGroup group(long seed, int reachable, int outbound) {
         return new OutboundGroup(seed, reachable, outbound, OutboundTreeSimulationTest.class);
     }
@@ -140,5 +144,54 @@ class OutboundTreeSimulationTest {
 
         members.awaitOneTree(Duration.ofSeconds(60));
         assertThat(members.node(12).attachment().parent()).as(members.rerun()).isNotEqualTo(Optional.empty());
+    }
+
+    /** One reachable member, whose four slots are taken by edge nodes that advertise a closed port. */
+    private static OutboundGroup fullOfUnreachableEdges(long seed) {
+        OutboundGroup members = group(seed, 1, 20);
+        members.start(0);
+        members.simulation.runFor(Duration.ofSeconds(1));
+        for (int index = 1; index <= 4; index++) {
+            members.group.joinUnreachable(index, 0);
+            members.awaitOneTree(Duration.ofSeconds(5));
+        }
+        // An idle tree has no mail links left that these nodes have opened.
+        members.simulation.runFor(Duration.ofMinutes(1));
+        assertThat(members.node(0).attachment().usedSlots()).as(members.rerun()).isEqualTo(4);
+        return members;
+    }
+
+    @ParameterizedTest
+    @MethodSource("manySeeds")
+    void unreachableEdgesDoNotKeepOutAReachableMember(long seed) {
+        OutboundGroup members = fullOfUnreachableEdges(seed);
+
+        members.group.join(5, 0);
+
+        members.awaitOneTree(Duration.ofSeconds(5));
+        assertThat(members.node(5).attachment().slots()).as(members.rerun()).isEqualTo(4);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void unreachableEdgesBeyondTheFanOutNoticeItAndTakeOutboundSlots(long seed) {
+        OutboundGroup members = fullOfUnreachableEdges(seed);
+
+        for (int index = 5; index <= 12; index++) {
+            members.group.joinUnreachable(index, 0);
+        }
+
+        members.awaitOneTree(Duration.ofMinutes(2));
+        assertThat(members.loads().get(0)).as(members.rerun()).isEqualTo(8);
+        for (int index = 5; index <= 12; index++) {
+            assertThat(members.events)
+                    .as(members.rerun())
+                    .contains(new TreeEvent.FoundUnreachable(members.node(index).id()));
+        }
+
+        members.group.join(13, 0);
+        members.awaitOneTree(Duration.ofSeconds(10));
+        members.group.crash(0);
+        members.awaitOneTree(Duration.ofMinutes(1));
     }
 }

@@ -162,8 +162,11 @@ final class Admission {
         if (children.contains(from) || children.hasReservation(from, request.movesUnderSender())) {
             return true;
         }
+        if (children.isOutbound(request.child())) {
+            return children.freeOutboundSlots() > 0;
+        }
         Optional<NodeId> moves = request.movesUnderSender();
-        if (moves.isPresent() && from.isDialable()) {
+        if (moves.isPresent()) {
             Child displaced = children.get(moves.get());
             return displaced != null && !parts.improvement.isBeingMoved(displaced) && children.freeOrphanSlots() > 0;
         }

@@ -22,6 +22,9 @@ final class Children {
         /** Changes with its site. */
         Member member;
 
+        /** Whether it has an outbound slot. */
+        boolean outbound;
+
         /** Grows when the child has tried to move and stayed. */
         long attachNumber;
 
@@ -61,7 +64,7 @@ final class Children {
 
     /** A slot kept for one that was accepted and has not dialled yet. */
     record Reservation(
-            long number, Member member, long attachNumber, long rttNanos, Optional<NodeId> displaces, long endsNanos) {}
+            long number, Member member, long attachNumber, long rttNanos, Optional<NodeId> displaces, boolean outbound, long endsNanos) {}
 
     private final AttachContext context;
     private final Coordinate unknownPlace;
@@ -83,7 +86,7 @@ final class Children {
     Collection<Child> dialable() {
         return outboundCount == 0
                 ? all()
-                : all().stream().filter(child -> child.id().isDialable()).toList();
+                : all().stream().filter(child -> !child.outbound).toList();
     }
 
     /** In order of the ids. */
@@ -106,25 +109,38 @@ final class Children {
 
     /** Ordinary slots in use: children, and reservations of those that are not children already. */
     int used() {
-        return children.size() - outboundCount + reserved(true);
+        return children.size() - outboundCount + reserved(false);
     }
 
     /** Outbound slots in use, counted in the same way. */
     int usedOutbound() {
-        return outboundCount + reserved(false);
+        return outboundCount + reserved(true);
     }
 
-    private int reserved(boolean dialable) {
+    private int reserved(boolean outbound) {
         int count = 0;
         if (reservations.isEmpty()) {
             return count;
         }
-        for (NodeId reserved : reservations.keySet()) {
-            if (reserved.isDialable() == dialable && !children.containsKey(reserved)) {
+        for (Reservation reserved : reservations.values()) {
+            if (reserved.outbound() == outbound && !children.containsKey(reserved.member().id())) {
                 count++;
             }
         }
         return count;
+    }
+
+    /** Whether that member has or would get an outbound slot. One that has found itself unreachable may also take an ordinary one. */
+    boolean isOutbound(Member member) {
+        Child child = children.get(member.id());
+        if (child != null) {
+            return child.outbound;
+        }
+        Reservation reservation = reservations.get(member.id());
+        if (reservation != null) {
+            return reservation.outbound();
+        }
+        return !member.id().isDialable() || (Reachability.hasSteppedDown(member) && freeOutboundSlots() > 0);
     }
 
     int freeOutboundSlots() {
@@ -155,6 +171,7 @@ final class Children {
                 request.attachNumber(),
                 request.rttNanos(),
                 request.movesUnderSender(),
+                isOutbound(request.child()),
                 context.now() + context.patient(context.settings.reservationTime()));
         reservations.put(request.child().id(), reservation);
         return reservation;
@@ -174,17 +191,17 @@ final class Children {
             return Optional.empty();
         }
         reservations.remove(node);
-        outboundCount += node.isDialable() || children.containsKey(node) ? 0 : 1;
-        children.put(
-                node,
-                new Child(reservation.member(), reservation.attachNumber(), reservation.rttNanos(), unknownPlace));
+        Child child = new Child(reservation.member(), reservation.attachNumber(), reservation.rttNanos(), unknownPlace);
+        child.outbound = reservation.outbound();
+        outboundCount += child.outbound && !children.containsKey(node) ? 1 : 0;
+        children.put(node, child);
         return Optional.of(reservation);
     }
 
     @Nullable
     Child remove(NodeId node) {
         Child removed = children.remove(node);
-        outboundCount -= removed == null || node.isDialable() ? 0 : 1;
+        outboundCount -= removed != null && removed.outbound ? 1 : 0;
         return removed;
     }
 

@@ -84,7 +84,7 @@ final class FailoverDuty {
         }
         outboundTargets = targets;
         for (Child child : children.all()) {
-            if (!child.id().isDialable()) {
+            if (child.outbound) {
                 assignOutbound(child);
             }
         }
@@ -123,7 +123,7 @@ final class FailoverDuty {
 
     void sendTo(NodeId node) {
         Child child = children.get(node);
-        if (child != null && !node.isDialable()) {
+        if (child != null && child.outbound) {
             assignOutbound(child);
         } else {
             context.sendOnLink(node, new AttachMessage.FailoverPlan(given));

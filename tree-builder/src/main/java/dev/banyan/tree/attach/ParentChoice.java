@@ -106,6 +106,28 @@ final class ParentChoice {
     }
 
     /**
+     * Picks the place of an edge node that has no children and does not respond, as the last resort. It may be behind a firewall, where its
+     * slots are of no use, and can still connect to this node.
+     */
+    Optional<Choice> placeOfSilentLeaf(
+            Map<NodeId, List<ChildHint>> redirects, Set<NodeId> placesAsked, Predicate<NodeId> isSilent, Place place) {
+        for (Map.Entry<NodeId, List<ChildHint>> redirect : redirects.entrySet()) {
+            CandidateTable.Known parent = table.get(redirect.getKey());
+            Position position = parent == null ? null : parent.position;
+            if (position == null || !position.attached() || !followsFittingRoot(position, place)) {
+                continue;
+            }
+            for (ChildHint hint : redirect.getValue()) {
+                NodeId child = hint.child();
+                if (child.isEdge() && hint.subtreeSize() == 1 && isSilent.test(child) && !placesAsked.contains(child)) {
+                    return Optional.of(new Choice(redirect.getKey(), Optional.of(child), Optional.empty()));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    /**
      * Picks the one child of a full member that a starved or long search asks next, without probing: one with a free slot, or else one with a small
      * subtree. The choice is random, so that nodes which search at the same time spread out.
      */

@@ -380,6 +380,16 @@ final class ParentSearch {
         return g.urgency() != Urgency.MOVE || surroundings.isPromising(parent, hint, g.costBoundNanos());
     }
 
+    /** Whether the refusal means that a silent child, whose place this node has asked for, has not moved below this node in time. */
+    boolean isLapsedHandover(NodeId from, AttachMessage.AttachRefused refused) {
+        Requests.Request what = requests.answered(from, refused.sequence());
+        return what != null
+                && isAnswer(from, refused.sequence())
+                && displaced != null
+                && isSilent(displaced)
+                && context.now() - what.sentNanos() >= context.settings.handoverTime().toNanos();
+    }
+
     void onRefused(NodeId from, AttachMessage.AttachRefused refused) {
         if (!isAnswer(from, refused.sequence())) {
             return;
@@ -529,6 +539,9 @@ final class ParentSearch {
                 surroundings.subtreeSize(),
                 surroundings.freeSlots(),
                 place);
+        if (best.isEmpty() && g.urgency() != Urgency.MOVE && surroundings.freeSlots() > 0) {
+            best = choice.placeOfSilentLeaf(redirects, places, this::isSilent, place);
+        }
         if (best.isPresent()) {
             PlaceReason reason = reasons.of(
                     g,

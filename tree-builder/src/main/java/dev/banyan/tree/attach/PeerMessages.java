@@ -85,7 +85,11 @@ final class PeerMessages implements AttachMessage.Visitor {
         if (message.refusal() == Refusal.BETTER_ROOT) {
             message.position().root().ifPresent(r -> parts.claims.heardOf(r, from));
         }
+        boolean lapsed = parts.search.isLapsedHandover(from, message);
         parts.search.onRefused(from, message);
+        if (lapsed) {
+            parts.reachability.handoverLapsed();
+        }
     }
 
     @Override

@@ -13,12 +13,15 @@ import java.util.function.BooleanSupplier;
  * Notices the effects of NAT and firewalls on an edge node, and reports them.
  *
  * <p>An edge that advertises a link port which nobody can reach still receives requests, on the mail links that it has opened. It grants
- * slots that are never used and, as the best-ranked member, remains the root of a tree that nobody can join. Such a node gives up its
- * slots and its rank for the rest of its incarnation.
+ * slots that are never used and, as the best-ranked member, remains the root of a tree that nobody can join. As a newcomer in a full
+ * tree, it waits in vain for the children whose places it asks for. Such a node gives up its slots and its rank for the rest of its
+ * incarnation, and its parents give it an outbound slot.
  */
 final class Reachability {
     /** A single unused reservation may be due to a child that died. */
     private static final int LAPSES_MAX = 3;
+
+    private static final int STEPPED_DOWN_PREFERENCE = Integer.MIN_VALUE;
 
     private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
 
@@ -33,6 +36,18 @@ final class Reachability {
         this.parts = parts;
         this.context = parts.context;
         this.hasBeenDialled = hasBeenDialled;
+    }
+
+    /** Whether that member has found that nobody can connect to it. */
+    static boolean hasSteppedDown(Member member) {
+        return member.rank().preference() == STEPPED_DOWN_PREFERENCE;
+    }
+
+    /** A member that was asked to move below this node has not connected in time. Under overload, it may merely be slow. */
+    void handoverLapsed() {
+        if (!context.starved && context.overload.factor() == 1) {
+            reservationsLapsed(1);
+        }
     }
 
     /** So many members were granted a slot and have not connected in time. */
@@ -50,7 +65,7 @@ final class Reachability {
         Member self = context.self;
         context.self = new Member(
                 self.id(),
-                new Rank(Integer.MIN_VALUE, self.rank().age(), self.id()),
+                new Rank(STEPPED_DOWN_PREFERENCE, self.rank().age(), self.id()),
                 0,
                 self.dataAddress(),
                 self.site());
