@@ -47,6 +47,18 @@ class PendingConnectionsTest {
     }
 
     @Test
+    void aFloodDisplacesNoOtherHostAndItsOwnOnlyInOrderOfArrival() {
+        addSpeaking("b-peer", "a0", "a1", "a-peer");
+
+        for (int i = 2; i < 100; i++) {
+            String evicted = add("a" + i, i * GRACE_NANOS);
+            pending.heardFrom("a" + i);
+            assertThat(evicted).startsWith("a");
+            assertThat(evicted.equals("a-peer")).isEqualTo(i == 4);
+        }
+    }
+
+    @Test
     void aRemovedConnectionFreesItsSlotForGood() {
         addSpeaking("a", "b", "c", "d");
         pending.remove("b");
