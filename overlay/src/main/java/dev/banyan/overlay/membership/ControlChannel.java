@@ -40,7 +40,12 @@ public final class ControlChannel implements TreePost {
      * @param refused selects the nodes whose mail is dropped; must not block
      */
     public ControlChannel(
-            String group, Delay delay, ScheduledExecutorService delayed, int knownMax, EdgeChannel edges, Predicate<NodeId> refused) {
+            String group,
+            Delay delay,
+            ScheduledExecutorService delayed,
+            int knownMax,
+            EdgeChannel edges,
+            Predicate<NodeId> refused) {
         this.group = group;
         this.delay = delay;
         this.delayed = delayed;

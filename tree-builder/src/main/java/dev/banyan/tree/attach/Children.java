@@ -64,7 +64,13 @@ final class Children {
 
     /** A slot kept for one that was accepted and has not dialled yet. */
     record Reservation(
-            long number, Member member, long attachNumber, long rttNanos, Optional<NodeId> displaces, boolean outbound, long endsNanos) {}
+            long number,
+            Member member,
+            long attachNumber,
+            long rttNanos,
+            Optional<NodeId> displaces,
+            boolean outbound,
+            long endsNanos) {}
 
     private final AttachContext context;
     private final Coordinate unknownPlace;
@@ -123,7 +129,8 @@ final class Children {
             return count;
         }
         for (Reservation reserved : reservations.values()) {
-            if (reserved.outbound() == outbound && !children.containsKey(reserved.member().id())) {
+            if (reserved.outbound() == outbound
+                    && !children.containsKey(reserved.member().id())) {
                 count++;
             }
         }

@@ -387,7 +387,8 @@ final class ParentSearch {
                 && isAnswer(from, refused.sequence())
                 && displaced != null
                 && isSilent(displaced)
-                && context.now() - what.sentNanos() >= context.settings.handoverTime().toNanos();
+                && context.now() - what.sentNanos()
+                        >= context.settings.handoverTime().toNanos();
     }
 
     void onRefused(NodeId from, AttachMessage.AttachRefused refused) {
