@@ -12,7 +12,6 @@ import dev.banyan.bench.chaos.fault.FaultInjector;
 import dev.banyan.bench.chaos.fault.FaultPlan;
 import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.FaultKind;
-import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Operation;
@@ -40,9 +39,6 @@ final class ChaosRun {
     private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** How long the workloads continue after the faults while one has yet to succeed, as on a busy machine. */
-    private static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(3);
-
     /** What a run is doing. */
     record Progress(int done, int total, String what) {}
 
@@ -51,7 +47,6 @@ final class ChaosRun {
     private final Path directory;
     private final Recorder recorder = new Recorder();
     private final Instant launch = Instant.now();
-    private final Period load = new Period();
     private final Period faults = new Period();
     private final Cluster cluster;
     private final Workloads workloads;
@@ -61,8 +56,8 @@ final class ChaosRun {
         this.assignment = assignment;
         options = assignment.options();
         directory = Path.of(assignment.directory());
-        cluster = new Cluster(assignment.testbed(), assignment.build(), directory, recorder);
-        workloads = new Workloads(cluster, recorder, load, options.seed());
+        cluster = new Cluster(assignment.testbed(), assignment.build(), options.steady() > 0, directory, recorder);
+        workloads = new Workloads(cluster, recorder, faults, options.seed());
         progress = new Progress(0, (int) options.seconds(), "setting up the nodes");
     }
 
@@ -133,11 +128,7 @@ final class ChaosRun {
         progress = new Progress(progress.total(), progress.total(), "ending the faults");
         faults.end();
         Parallel.join(tasks);
-        long deadline = recorder.now() + PROGRESS_TIMEOUT.toMillis();
-        while (!allProgressed() && recorder.now() < deadline) {
-            tick(tasks);
-        }
-        load.end();
+        restartExited();
         workloads.awaitSteps();
         restartExited();
     }
@@ -147,13 +138,6 @@ final class ChaosRun {
         workloads.requireRunning();
         restartExited();
         Pause.of(TICK);
-    }
-
-    private boolean allProgressed() {
-        Set<Feature> waiting = EnumSet.copyOf(cluster.features());
-        history().all(Operation.class, event -> event.fact().result().succeeded())
-                .forEach(event -> waiting.remove(event.fact().feature()));
-        return waiting.isEmpty();
     }
 
     /** Does what a service manager would. The node's exit is a violation nevertheless. */

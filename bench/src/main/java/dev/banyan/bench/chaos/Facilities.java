@@ -1,5 +1,6 @@
 package dev.banyan.bench.chaos;
 
+import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Disk;
 import dev.banyan.bench.chaos.cluster.Firewall;
 import dev.banyan.bench.chaos.cluster.Host;
@@ -114,7 +115,7 @@ final class Facilities implements AutoCloseable {
     Testbed testbed(Path scratch) {
         boolean disks = network.isPresent() && OF_DISKS.stream().anyMatch(wanted::contains) && hasDisks(scratch);
         Optional<String> clock =
-                network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP) ? clockLibrary() : Optional.empty();
+                network.isPresent() && wanted.contains(FaultKind.CLOCK_JUMP) ? clockLibrary(scratch) : Optional.empty();
         return new Testbed(List.copyOf(hosts), clientAddress, network.isPresent(), disks, clock.orElse(null));
     }
 
@@ -134,8 +135,12 @@ final class Facilities implements AutoCloseable {
         }
     }
 
-    private Optional<String> clockLibrary() {
+    private Optional<String> clockLibrary(Path scratch) {
         Optional<String> library = Optional.empty();
+        if (scratch.startsWith(Cluster.SHARED_MEMORY)) {
+            lack(Set.of(FaultKind.CLOCK_JUMP), "it requires a --dir outside " + Cluster.SHARED_MEMORY);
+            return library;
+        }
         try (Stream<Path> multiarch = Files.list(Path.of("/usr/lib"))) {
             library = Stream.concat(Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib").map(Path::of), multiarch)
                     .map(directory -> directory.resolve(CLOCK_LIBRARY))

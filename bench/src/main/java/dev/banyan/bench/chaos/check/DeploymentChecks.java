@@ -18,7 +18,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Checks the one deployment of a run: D1 to D3, and X1 for {@code deploy}. */
+/** Checks the one deployment of a run: D1 to D3, and X1 for its commands. */
 final class DeploymentChecks {
     /** In the other states, a rollout waits for its driver or an operator. */
     private static final Set<String> DRIVERLESS = Set.of("SUCCEEDED", "ROLLING_BACK", "ROLLED_BACK");
@@ -60,6 +60,11 @@ final class DeploymentChecks {
             fact.current().forEach(member -> current(deploy, name, member, fact.version()));
         }
         for (Event<RolledBack> rollback : history.all(RolledBack.class, event -> event.fact().result().succeeded())) {
+            findings.always(
+                    Promise.X1,
+                    rollback.fact().finished(),
+                    () -> "rollback exited with 0, although its report does not show success",
+                    rollback);
             rollback.fact()
                     .current()
                     .forEach((member, id) -> current(rollback, name, member, version(id)));
@@ -121,15 +126,16 @@ final class DeploymentChecks {
                 .flatMap(node -> history.last(Rollout.class, view -> view.node().equals(node) && view.start() >= healedAt).stream())
                 .toList();
         if (views.isEmpty()) {
-            findings.eventually(
-                    Promise.D3,
-                    history.all(Deployed.class).stream()
-                            .noneMatch(deploy -> deploy.fact().result().succeeded()),
-                    () -> "no node knows the deployment " + name);
             return;
         }
+        boolean deployed = !history.all(Deployed.class, deploy -> deploy.fact().result().succeeded()).isEmpty();
         Event<Rollout> first = views.get(0);
         for (Event<Rollout> view : views) {
+            findings.eventually(
+                    Promise.D3,
+                    !deployed || !view.fact().generation().isEmpty(),
+                    () -> view.node() + " does not know the deployment " + name,
+                    view);
             findings.eventually(
                     Promise.D3,
                     view.fact().generation().equals(first.fact().generation()),

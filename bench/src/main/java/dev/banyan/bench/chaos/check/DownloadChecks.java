@@ -46,8 +46,7 @@ final class DownloadChecks {
     }
 
     private boolean mayHaveEvicted(Event<Downloaded> download) {
-        return history.lostPower(download.node(), 0, download.end())
-                || Stream.of(FaultKind.CORRUPT, FaultKind.DISK_FULL)
+        return Stream.of(FaultKind.CORRUPT, FaultKind.DISK_FULL)
                         .anyMatch(kind -> history.had(kind, download.node(), 0, download.end()));
     }
 }

@@ -42,6 +42,7 @@ final class LeakChecks {
                 .toList();
         int quarter = samples.size() / 4;
         if (quarter == 0) {
+            findings.always(Promise.R1, false, () -> resource + " of " + node + " could not be measured");
             return;
         }
         long early = median(samples.subList(0, quarter), resource);

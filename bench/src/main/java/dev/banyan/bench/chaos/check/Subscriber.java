@@ -85,6 +85,10 @@ final class Subscriber {
                 .findFirst();
     }
 
+    boolean replayed() {
+        return notice(Signal.REPLAYED, 0).isPresent();
+    }
+
     /** Returns whether the subscription lasted until the end of the history. */
     boolean open() {
         return notice(Signal.CLOSED, 0).isEmpty();

@@ -3,6 +3,7 @@ package dev.banyan.bench.chaos.check;
 import dev.banyan.bench.chaos.check.Subscriber.Message;
 import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Observation.Delivered;
 import dev.banyan.bench.chaos.history.Observation.Notified;
 import dev.banyan.bench.chaos.history.Observation.Signal;
@@ -28,6 +29,12 @@ final class TopicChecks {
      */
     private static final Duration IN_TRANSIT_MAX = Duration.ofSeconds(30);
 
+    /** Messages are recovered after an outage of up to a minute, to which a second fault can add. */
+    private static final Duration LONG_OUTAGE = Duration.ofSeconds(45);
+
+    /** The longest fault, and the two minutes after which a member counts as lost, with a margin. */
+    private static final Duration NOTICE_DELAY_MAX = Duration.ofMinutes(5);
+
     private final History history;
     private final Findings findings;
     private final List<Subscriber> subscribers;
@@ -49,11 +56,13 @@ final class TopicChecks {
     void run() {
         subscribers.forEach(this::inOrder);
         Map<String, List<Subscriber>> byTopic = subscribers.stream().collect(Collectors.groupingBy(Subscriber::topic));
-        for (Event<Published> batch : history.all(Published.class, event -> event.start() >= upgradedAt)) {
+        for (Event<Published> batch : history.all(Published.class)) {
             List<Subscriber> own = byTopic.getOrDefault(batch.fact().topic(), List.of());
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
-                neverSilentlyLost(batch, index, own);
-                if (batch.fact().ack() == Ack.ALL) {
+                if (batch.start() >= upgradedAt) {
+                    neverSilentlyLost(batch, index, own);
+                }
+                if (batch.fact().ack() == Ack.ALL && batch.start() >= upgradedAt) {
                     counted(batch, index, own);
                 } else if (batch.fact().ack() == Ack.STORED) {
                     stored(batch, new Message(batch.fact().batch(), index), own);
@@ -86,6 +95,7 @@ final class TopicChecks {
                                                 .isPresent())
                                 || subscriber
                                         .notice(Signal.INTERRUPTED, before.start())
+                                        .filter(notice -> notice.start() <= event.end() + NOTICE_DELAY_MAX.toMillis())
                                         .isPresent(),
                         () -> "a subscription on " + event.node() + " skipped messages without a gap",
                         before,
@@ -113,15 +123,31 @@ final class TopicChecks {
                                 || subscriber
                                         .gap(publisherOf(batch), batch.fact().firstNumber() + index)
                                         .isPresent()
-                                || subscriber
-                                        .notice(Signal.INTERRUPTED, batch.start())
-                                        .isPresent(),
+                                || interrupted(subscriber, batch),
                         () -> "a subscription on " + subscriber.node() + " silently lost message " + (index + 1)
                                 + " of batch " + message.batch(),
                         ready.get(),
                         batch);
             }
         }
+    }
+
+    /**
+     * Every member that is lost for good causes a notice, so a notice alone would excuse nearly every loss of a run. While
+     * the publisher's node runs, only a long outage may turn a gap into a notice.
+     */
+    private boolean interrupted(Subscriber subscriber, Event<Published> batch) {
+        long until = batch.end() + NOTICE_DELAY_MAX.toMillis();
+        return subscriber
+                        .notice(Signal.INTERRUPTED, batch.start())
+                        .filter(notice -> notice.start() <= until)
+                        .isPresent()
+                && (history.stopped(batch.node(), batch.start(), until)
+                        || history.last(
+                                        Incident.Fault.class,
+                                        fault -> fault.end() - fault.start() >= LONG_OUTAGE.toMillis()
+                                                && fault.overlaps(batch.start(), batch.end() + LONG_OUTAGE.toMillis()))
+                                .isPresent());
     }
 
     /** A message can reach a node and not its subscriber if the subscription is slow, is new or ends. */
@@ -157,7 +183,7 @@ final class TopicChecks {
     private void stored(Event<Published> batch, Message message, List<Subscriber> all) {
         Optional<Subscriber> replay = all.stream()
                 .filter(subscriber -> subscriber.opened().fact().start() == Start.EARLIEST)
-                .reduce((a, b) -> b);
+                .reduce((earlier, later) -> later.replayed() || !earlier.replayed() ? later : earlier);
         findings.eventually(
                 Promise.T4,
                 replay.isPresent() && replay.get().received(message),

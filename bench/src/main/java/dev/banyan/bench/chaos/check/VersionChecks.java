@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Checks the versions of files, directories and images that members hold: F1 to F5, I1 to I3, and X1 for sends. */
+/** Checks the versions of files, directories and images that members hold: F1 to F5, I1 to I3, and X1 for their commands. */
 final class VersionChecks {
     /** An offer lasts 10 minutes. Those that end soon after the faults are not required to reach anyone. */
     private static final Duration OFFER_AGE_MAX = Duration.ofMinutes(5);
@@ -61,6 +61,13 @@ final class VersionChecks {
         }
         newest.values().forEach(this::converges);
         history.all(Sent.class).forEach(this::exitCode);
+        for (Event<Pushed> push : history.all(Pushed.class, event -> event.fact().result().succeeded())) {
+            findings.always(
+                    Promise.X1,
+                    push.fact().failed() == 0 && !push.fact().confirmed().isEmpty(),
+                    () -> "image push exited with 0, although a member has failed or none is ready",
+                    push);
+        }
     }
 
     private void integrity() {

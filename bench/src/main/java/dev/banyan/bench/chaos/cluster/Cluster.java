@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The nodes of a run, set up with {@code init} and {@code join}. They alternate between two sites, and the first ones are
- * core nodes. No setting changes a timeout. Thread-safe.
+ * core nodes. No setting changes a timeout of the protocols. Thread-safe.
  */
 public final class Cluster {
     /** The topic that the {@link #writers} store. */
@@ -32,10 +32,17 @@ public final class Cluster {
     public static final List<String> STAGES = List.of("stage=test", "stage=live");
 
     /** The limit of each node's cache, and of its copies of sent files. It is small, so that a long run reaches it. */
-    public static final long CACHE_BYTES = 32 << 20;
+    public static final long CACHE_BYTES = 16 << 20;
+
+    /** A run with clock faults mounts its own file system there. */
+    public static final String SHARED_MEMORY = "/dev/shm";
 
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
     private static final int THREE_CORES_FROM = 6;
+
+    /** With their defaults, these tables fill for hours, which could not be told from a leak. */
+    private static final List<String> SMALL_TABLES = List.of(
+            "banyan.live.tombstone-limit = 1000", "banyan.bulk.max-ended = 128", "banyan.bulk.resume-keep = 10m");
 
     /** Logs the name, the digest and the first line of the content, and fails if that line says so. */
     private static final String HOOK = """
@@ -47,6 +54,7 @@ public final class Cluster {
             """;
 
     private final Testbed testbed;
+    private final boolean smallTables;
     private final Path directory;
     private final Node.Environment environment;
     private final Set<Feature> features;
@@ -54,8 +62,13 @@ public final class Cluster {
     private volatile Build build;
     private volatile Optional<Node> guest = Optional.empty();
 
-    /** Creates the machines, without starting a node. */
-    public Cluster(Testbed testbed, Build build, Path directory, Recorder recorder) throws IOException {
+    /**
+     * Creates the machines, without starting a node.
+     *
+     * @param smallTables whether the limits of the nodes' histories are lowered, so that they are reached in 20 minutes
+     */
+    public Cluster(Testbed testbed, Build build, boolean smallTables, Path directory, Recorder recorder) throws IOException {
+        this.smallTables = smallTables;
         this.testbed = testbed;
         this.build = build;
         this.directory = directory;
@@ -67,7 +80,7 @@ public final class Cluster {
                 testbed.clockLibrary());
         if (testbed.isolated() && testbed.clockLibrary() != null) {
             // libfaketime leaves its shared memory behind when a process is killed.
-            Shell.run("mount", "-t", "tmpfs", "tmpfs", "/dev/shm");
+            Shell.run("mount", "-t", "tmpfs", "tmpfs", SHARED_MEMORY);
         }
         for (int i = 0; i < testbed.hosts().size() - 1; i++) {
             nodes.add(machine("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
@@ -203,6 +216,9 @@ public final class Cluster {
                                 node.hookLog().toString())),
                 "banyan.receive.hook-from = "
                         + Wire.tree(writers().stream().map(Node::name).toList())));
+        if (smallTables) {
+            lines.addAll(SMALL_TABLES);
+        }
         if (features.contains(Feature.PATCH)) {
             lines.addAll(List.of("banyan.bulk.patch = always", "banyan.bulk.retain-sent = " + CACHE_BYTES));
         }

@@ -16,7 +16,7 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class Disk {
     /** The programs that a file system needs. */
-    public static final List<String> PROGRAMS = List.of("mkfs.ext4", "mount", "umount", "fallocate", "xfs_io");
+    public static final List<String> PROGRAMS = List.of("mkfs.ext4", "mount", "umount", "mountpoint", "fallocate", "xfs_io");
 
     /** A node makes no patches unless 1 GiB is free. */
     private static final long SIZE_BYTES = 2L << 30;
@@ -24,8 +24,14 @@ public final class Disk {
     /** Without these options, ext4 syncs a file that is renamed, and its journal every 5 s, which hides a missing sync. */
     private static final String OPTIONS = "loop,noauto_da_alloc,commit=600,noinit_itable";
 
+    /** Without this guard, a script would act on the machine's own file system if the mount had gone. */
+    private static final String MOUNTED = "mountpoint \"$1\" || exit; ";
+
+    /** Stops all I/O without flushing the journal. The call is the same for XFS and ext4. */
+    private static final String SHUT_DOWN = MOUNTED + "xfs_io -x -c shutdown \"$1\"";
+
     /** The first call leaves the blocks that ext4 reserves for delayed writes. */
-    private static final String FILL = "fallocate -l " + SIZE_BYTES + " \"$1\"; cat /dev/zero >>\"$1\"; test -s \"$1\"";
+    private static final String FILL = MOUNTED + "cd \"$1\" && { fallocate -l " + SIZE_BYTES + " ballast; cat /dev/zero >>ballast; test -s ballast; }";
 
     /** A hook of the killed node can still have a file open. */
     private static final String UNMOUNT =
@@ -74,7 +80,7 @@ public final class Disk {
 
     /** Takes all free space. */
     public void fill() {
-        Shell.run("sh", "-c", FILL, "sh", root.resolve("ballast").toString());
+        Shell.run("sh", "-c", FILL, "sh", root.toString());
     }
 
     /** Undoes {@link #fill}. */
@@ -88,7 +94,7 @@ public final class Disk {
     }
 
     /** Makes everything on the file system durable. */
-    void sync() {
+    public void sync() {
         if (Files.exists(image)) {
             Shell.run("sync", "-f", root.toString());
         }
@@ -102,8 +108,7 @@ public final class Disk {
     void losePower(Runnable kill) {
         mounted.lock();
         try {
-            // Stops all I/O without flushing the journal. The call is the same for XFS and ext4.
-            Shell.run("xfs_io", "-x", "-c", "shutdown", root.toString());
+            Shell.run("sh", "-c", SHUT_DOWN, "sh", root.toString());
             kill.run();
             Shell.run("sh", "-c", UNMOUNT, "sh", root.toString());
             mount();

@@ -13,6 +13,10 @@ public final class Period {
         ended.countDown();
     }
 
+    public boolean ended() {
+        return ended.getCount() == 0;
+    }
+
     /** Waits for the given time, or until the period ends. Returns whether it continues. */
     public boolean continuesAfter(Duration time) {
         try {

@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 public final class FaultPlan {
     private static final Set<FaultKind> OF_PROCESSES = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
     private static final int SPARED_COUNT = 2;
+    private static final int FAULTS_BEFORE_CORRUPTION = 3;
 
     /** The timeouts of links are a few seconds. */
     private static final int SHORT_SECONDS_MAX = 14;
@@ -78,7 +79,12 @@ public final class FaultPlan {
         int planned = -1;
         while (elapsed.compareTo(duration) < 0 && faults.size() > planned) {
             planned = faults.size();
-            for (FaultKind kind : shuffled(kinds)) {
+            List<FaultKind> round = shuffled(kinds);
+            // At first, the nodes have stored nothing.
+            if (planned == 0 && round.remove(FaultKind.CORRUPT)) {
+                round.add(Math.min(FAULTS_BEFORE_CORRUPTION, round.size()), FaultKind.CORRUPT);
+            }
+            for (FaultKind kind : round) {
                 // The first round always has it, and later ones less often, because it takes long.
                 if (kind == FaultKind.RESTART_ALL
                         && planned > 0

@@ -42,7 +42,7 @@ public sealed interface Observation extends Fact {
      * A run of the hook, at the time when its log line was read.
      *
      * @param digest the value of {@code BANYAN_DIGEST}
-     * @param version the version that the hook found
+     * @param version the version with that digest; for a directory, the one that the hook found
      */
     record HookRan(String name, String digest, int version) implements Observation {
         @Override

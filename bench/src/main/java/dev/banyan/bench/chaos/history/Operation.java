@@ -49,8 +49,12 @@ public sealed interface Operation extends Fact {
         }
     }
 
-    /** {@code banyan image push}. */
-    record Pushed(String name, int version, Result result, List<String> confirmed) implements Write {
+    /**
+     * {@code banyan image push}.
+     *
+     * @param failed the number of members that the command reports as failed or refusing
+     */
+    record Pushed(String name, int version, Result result, long failed, List<String> confirmed) implements Write {
         @Override
         public Feature feature() {
             return Feature.IMAGE;
@@ -92,9 +96,10 @@ public sealed interface Operation extends Fact {
     /**
      * {@code banyan rollback}.
      *
+     * @param finished whether the command's report shows success
      * @param current the version ID of each member that the command reports as current
      */
-    record RolledBack(String name, Result result, Map<String, String> current) implements Operation {
+    record RolledBack(String name, Result result, boolean finished, Map<String, String> current) implements Operation {
         @Override
         public Feature feature() {
             return Feature.ROLLBACK;

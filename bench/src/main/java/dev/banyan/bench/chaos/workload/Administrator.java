@@ -5,10 +5,12 @@ import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** Joins a new machine, lets it run, revokes it, and watches it for a while longer. Also observes the membership. */
@@ -18,12 +20,15 @@ final class Administrator implements Workload {
     private static final Duration BETWEEN_GUESTS = Duration.ofSeconds(60);
 
     private final Clients clients;
-    private final Period period;
     private int guests;
 
-    Administrator(Clients clients, Period period) {
+    Administrator(Clients clients) {
         this.clients = clients;
-        this.period = period;
+    }
+
+    @Override
+    public List<Feature> features() {
+        return List.of(Feature.JOIN, Feature.REVOKE);
     }
 
     @Override
@@ -41,12 +46,14 @@ final class Administrator implements Workload {
         long start = clients.recorder().now();
         Reply joined = cluster.join(guest);
         clients.recorder().add(start, guest.name(), new Operation.Joined(joined.result()));
-        if (joined.result().succeeded() && period.continuesAfter(Duration.ZERO)) {
+        Period period = clients.faults();
+        if (joined.result().succeeded()) {
             guest.start();
             period.continuesAfter(STAY);
-            while (period.continuesAfter(Duration.ZERO) && !revoke(guest)) {
-                period.continuesAfter(RETRY);
-            }
+            boolean revoked;
+            do {
+                revoked = revoke(guest);
+            } while (!revoked && period.continuesAfter(RETRY));
             period.continuesAfter(STAY);
         }
         cluster.dismiss(guest);
@@ -56,7 +63,7 @@ final class Administrator implements Workload {
     private boolean revoke(Node guest) {
         Node issuer = clients.cluster().issuer();
         long start = clients.recorder().now();
-        Reply reply = issuer.command(Clients.COMMAND_TIMEOUT, "revoke", guest.name(), "--timeout", "15s", "--json");
+        Reply reply = clients.command(issuer, "revoke", guest.name(), "--timeout", "15s", "--json");
         boolean everywhere =
                 reply.json().path("confirmed").asInt() >= clients.cluster().nodes().size() - 1;
         clients.recorder().add(start, issuer.name(), new Operation.Revoked(guest.name(), reply.result(), everywhere));

@@ -3,6 +3,7 @@ package dev.banyan.bench.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
+import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.cluster.Reply;
 import dev.banyan.bench.chaos.history.Recorder;
 import java.time.Duration;
@@ -17,12 +18,17 @@ import java.util.stream.StreamSupport;
  *
  * @param random belongs to this workload alone
  */
-record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Random random) {
+record Clients(Cluster cluster, Recorder recorder, ReceivedFiles files, Period faults, Random random) {
     /** An operator gives up on a command after this time. */
-    static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
+    private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(45);
 
-    /** The last operations must succeed, even on a busy machine. */
-    static final Duration LAST_COMMAND_TIMEOUT = Duration.ofMinutes(3);
+    /** Without faults, a command must succeed, even on a busy machine. */
+    private static final Duration CALM_COMMAND_TIMEOUT = Duration.ofMinutes(3);
+
+    /** Runs a command that talks to a node. */
+    Reply command(Node node, String... arguments) {
+        return node.command(faults.ended() ? CALM_COMMAND_TIMEOUT : COMMAND_TIMEOUT, arguments);
+    }
 
     /** Returns a random one of the nodes that run. It may be paused or cut off, which a client cannot know. */
     Optional<Node> any(List<Node> nodes) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import java.io.IOException;
@@ -40,6 +41,11 @@ final class Deployer implements Workload {
     }
 
     @Override
+    public List<Feature> features() {
+        return List.of(Feature.DEPLOY, Feature.ROLLBACK);
+    }
+
+    @Override
     public Duration pause() {
         return Duration.ofSeconds(4);
     }
@@ -54,16 +60,15 @@ final class Deployer implements Workload {
             rollBack(deployer.get());
         } else {
             selector += clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
-            deploy(deployer.get(), selectors.get(selector % selectors.size()), Clients.COMMAND_TIMEOUT);
+            deploy(deployer.get(), selectors.get(selector % selectors.size()));
         }
     }
 
-    private void deploy(Node deployer, String selector, Duration timeout) throws IOException {
+    private void deploy(Node deployer, String selector) throws IOException {
         Path path = sources.add(SHOP.write(sources.directory(), ++version));
         String batch = clients.oneOf(List.of("50%", "100%"));
         long start = clients.recorder().now();
-        Reply reply = deployer.command(
-                timeout,
+        Reply reply = clients.command(deployer,
                 "deploy",
                 path.toString(),
                 "--name",
@@ -92,10 +97,10 @@ final class Deployer implements Workload {
 
     private void rollBack(Node deployer) throws IOException {
         long start = clients.recorder().now();
-        Reply reply = deployer.command(Clients.COMMAND_TIMEOUT, "rollback", NAME, "--json");
+        Reply reply = clients.command(deployer, "rollback", NAME, "--json");
         stable--;
         rolledBack |= reply.result().succeeded();
-        clients.recorder().add(start, deployer.name(), new Operation.RolledBack(NAME, reply.result(), current(reply)));
+        clients.recorder().add(start, deployer.name(), new Operation.RolledBack(NAME, reply.result(), reply.json().path("succeeded").asBoolean(), current(reply)));
         clients.files().read(SHOP);
     }
 
@@ -139,6 +144,6 @@ final class Deployer implements Workload {
     @Override
     public void finish() throws IOException {
         version += SHOP.broken(version + 1) ? 1 : 0;
-        deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL, Clients.LAST_COMMAND_TIMEOUT);
+        deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL);
     }
 }

@@ -3,6 +3,7 @@ package dev.banyan.bench.chaos.workload;
 import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Result;
 import java.io.IOException;
@@ -45,6 +46,13 @@ final class Downloader implements Workload {
                 keepers.add(node);
             }
         }
+        // A power loss may drop the newest entries.
+        keepers.forEach(node -> node.disk().sync());
+    }
+
+    @Override
+    public List<Feature> features() {
+        return List.of(Feature.DOWNLOAD);
     }
 
     @Override
@@ -65,7 +73,7 @@ final class Downloader implements Workload {
         Optional<String> digest =
                 file.equals(DAMAGED) || clients.oneIn(3) ? Optional.of(digest(file)) : Optional.empty();
         if (clients.oneIn(COMMAND_ONE_IN)) {
-            get(node.get(), file, digest, Clients.COMMAND_TIMEOUT);
+            get(node.get(), file, digest);
         } else {
             fetch(node.get(), file, digest, false);
         }
@@ -117,12 +125,12 @@ final class Downloader implements Workload {
         return result;
     }
 
-    private void get(Node node, Content file, Optional<String> digest, Duration timeout) throws IOException {
+    private void get(Node node, Content file, Optional<String> digest) throws IOException {
         Path target = clients.cluster().scratch().resolve("download");
         List<String> words = new ArrayList<>(List.of("get", origin.url(file.name()), "-o", target.toString()));
         digest.ifPresent(value -> words.addAll(List.of("--digest", value)));
         long start = clients.recorder().now();
-        Result result = node.command(timeout, words.toArray(String[]::new)).result();
+        Result result = clients.command(node, words.toArray(String[]::new)).result();
         String text = "get " + file.name() + (digest.isPresent() ? " --digest" : "");
         clients.recorder()
                 .add(start, node.name(), new Operation.Downloaded(text, version(file), false, result, file.read(target)));

@@ -6,6 +6,7 @@ import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.cluster.Reply;
 import dev.banyan.bench.chaos.history.Copy;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.live.Wire;
@@ -40,6 +41,11 @@ final class ImagePusher implements Workload {
     }
 
     @Override
+    public List<Feature> features() {
+        return List.of(Feature.IMAGE);
+    }
+
+    @Override
     public Duration pause() {
         return Duration.ofSeconds(12);
     }
@@ -49,19 +55,19 @@ final class ImagePusher implements Workload {
         Optional<Node> deployer = clients.any(clients.cluster().writers());
         if (deployer.isPresent()) {
             observe();
-            push(deployer.get(), Clients.COMMAND_TIMEOUT);
+            push(deployer.get());
         }
     }
 
-    private void push(Node deployer, Duration timeout) throws IOException {
+    private void push(Node deployer) throws IOException {
         Path layout = sources.add(writeLayout(++version));
         long start = clients.recorder().now();
-        Reply reply = deployer.command(
-                timeout, "image", "push", layout.toString(), "--tag", NAME + ":latest", "--where", Cluster.ALL, "--json");
+        Reply reply = clients.command(deployer, "image", "push", layout.toString(), "--tag", NAME + ":latest", "--where", Cluster.ALL, "--json");
         List<String> ready = Clients.members(reply, "READY")
                 .map(member -> member.path("name").asText())
                 .toList();
-        clients.recorder().add(start, deployer.name(), new Operation.Pushed(NAME, version, reply.result(), ready));
+        long failed = Clients.members(reply, "FAILED").count() + Clients.members(reply, "REFUSED").count();
+        clients.recorder().add(start, deployer.name(), new Operation.Pushed(NAME, version, reply.result(), failed, ready));
         observe();
     }
 
@@ -140,6 +146,6 @@ final class ImagePusher implements Workload {
 
     @Override
     public void finish() throws IOException {
-        push(clients.oneOf(clients.cluster().writers()), Clients.LAST_COMMAND_TIMEOUT);
+        push(clients.oneOf(clients.cluster().writers()));
     }
 }

@@ -53,6 +53,11 @@ final class Publisher implements Workload {
     }
 
     @Override
+    public List<Feature> features() {
+        return List.of(style.feature());
+    }
+
+    @Override
     public Duration pause() {
         return Duration.ofSeconds(1);
     }
@@ -103,7 +108,7 @@ final class Publisher implements Workload {
         if (ack == Ack.STORED) {
             words.addAll(List.of("--copies", Integer.toString(COPIES)));
         }
-        Reply reply = node.command(Clients.COMMAND_TIMEOUT, words.toArray(String[]::new));
+        Reply reply = clients.command(node, words.toArray(String[]::new));
         return new Receipts(reply.result(), 1, reply.result().succeeded() ? 1 : 0, List.of(reply.json()));
     }
 

@@ -3,10 +3,12 @@ package dev.banyan.bench.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Recorder;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -33,6 +35,11 @@ final class QueryClient implements Workload {
             node.admin().post("/v1/answers", Map.of("id", query.path("id").asText(), "answer", node.name() + " " + question));
             return true;
         });
+    }
+
+    @Override
+    public List<Feature> features() {
+        return List.of(Feature.QUERY);
     }
 
     @Override

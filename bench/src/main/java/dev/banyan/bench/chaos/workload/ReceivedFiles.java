@@ -32,6 +32,7 @@ final class ReceivedFiles {
     private final Cluster cluster;
     private final Recorder recorder;
     private final List<Content> watched = new CopyOnWriteArrayList<>();
+    private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
 
     ReceivedFiles(Cluster cluster, Recorder recorder) {
@@ -41,6 +42,13 @@ final class ReceivedFiles {
 
     void watch(Content content) {
         watched.add(content);
+    }
+
+    /** Lets a hook run be attributed by its digest, because the hook may find a newer file than it was started for. */
+    void sent(Content content, int version) {
+        if (!content.directory()) {
+            versionsByDigest.put(Digests.of(content.file(version)), version);
+        }
     }
 
     void forget(Content content) {
@@ -123,6 +131,10 @@ final class ReceivedFiles {
                 .map(line -> line.split(" ", HOOK_FIELDS))
                 .filter(fields -> fields.length == HOOK_FIELDS)
                 .forEach(fields -> recorder.add(
-                        node.name(), new Observation.HookRan(fields[0], fields[1], Content.versionOf(fields[2]))));
+                        node.name(),
+                        new Observation.HookRan(
+                                fields[0],
+                                fields[1],
+                                versionsByDigest.getOrDefault(Digests.PREFIX + fields[1], Content.versionOf(fields[2])))));
     }
 }

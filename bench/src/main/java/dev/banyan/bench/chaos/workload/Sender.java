@@ -41,6 +41,11 @@ final class Sender implements Workload {
     }
 
     @Override
+    public List<Feature> features() {
+        return List.of(Feature.SEND, Feature.PATCH);
+    }
+
+    @Override
     public Duration pause() {
         return Duration.ofSeconds(2);
     }
@@ -52,9 +57,9 @@ final class Sender implements Workload {
             return;
         }
         switch (version % 4) {
-            case 0 -> send(source.get(), LARGE, Clients.COMMAND_TIMEOUT);
-            case 1 -> send(source.get(), DIRECTORY, Clients.COMMAND_TIMEOUT);
-            case 2 -> send(source.get(), SMALL, Clients.COMMAND_TIMEOUT);
+            case 0 -> send(source.get(), LARGE);
+            case 1 -> send(source.get(), DIRECTORY);
+            case 2 -> send(source.get(), SMALL);
             default -> sendToInbox(source.get());
         }
     }
@@ -63,7 +68,7 @@ final class Sender implements Workload {
         Content file = new Content("inbox-" + version, INBOX_BYTES, false);
         clients.files().watch(file);
         inbox.add(file);
-        List<String> confirmed = send(source, file, Clients.COMMAND_TIMEOUT);
+        List<String> confirmed = send(source, file);
         for (Node node : clients.cluster().nodes()) {
             if (confirmed.contains(node.name())) {
                 clients.files().consume(node, file);
@@ -79,14 +84,15 @@ final class Sender implements Workload {
     }
 
     /** Returns the members that the source reports as verified. */
-    private List<String> send(Node source, Content content, Duration timeout) throws IOException {
+    private List<String> send(Node source, Content content) throws IOException {
         Path path = sources.add(content.write(sources.directory(), ++version));
+        clients.files().sent(content, version);
         List<String> words = new ArrayList<>(List.of("send", path.toString(), "--name", content.name(), "--json"));
         if (clients.oneIn(2)) {
             words.addAll(List.of("--limit", SLOW));
         }
         long start = clients.recorder().now();
-        Reply reply = source.command(timeout, words.toArray(String[]::new));
+        Reply reply = clients.command(source, words.toArray(String[]::new));
         JsonNode report = reply.json();
         List<String> confirmed = report.has("id")
                 ? Clients.members(source.admin().get("/v1/transfers/" + report.path("id").asText() + "/members"), "VERIFIED")
@@ -114,7 +120,7 @@ final class Sender implements Workload {
     @Override
     public void finish() throws IOException {
         for (Content content : List.of(SMALL, DIRECTORY, LARGE)) {
-            send(clients.oneOf(clients.cluster().writers()), content, Clients.LAST_COMMAND_TIMEOUT);
+            send(clients.oneOf(clients.cluster().writers()), content);
         }
     }
 }

@@ -3,9 +3,11 @@ package dev.banyan.bench.chaos.workload;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Reply;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -18,6 +20,11 @@ final class StateClient implements Workload {
 
     StateClient(Clients clients) {
         this.clients = clients;
+    }
+
+    @Override
+    public List<Feature> features() {
+        return List.of(Feature.STATE);
     }
 
     @Override

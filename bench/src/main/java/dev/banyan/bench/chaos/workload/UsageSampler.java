@@ -2,6 +2,7 @@ package dev.banyan.bench.chaos.workload;
 
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.StoredFiles;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Observation.Resource;
 import dev.banyan.bench.chaos.history.Recorder;
@@ -29,6 +30,11 @@ final class UsageSampler implements Workload {
     UsageSampler(List<Node> nodes, Recorder recorder) {
         this.nodes = nodes;
         this.recorder = recorder;
+    }
+
+    @Override
+    public List<Feature> features() {
+        return List.of();
     }
 
     @Override

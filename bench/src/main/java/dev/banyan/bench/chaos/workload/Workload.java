@@ -1,13 +1,18 @@
 package dev.banyan.bench.chaos.workload;
 
+import dev.banyan.bench.chaos.history.Feature;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 
 /**
  * A client that repeats one kind of operation. Its methods are called by one thread at a time. They record the failures
  * of nodes in the history, and throw {@link IOException} only if the run's own files fail.
  */
 interface Workload {
+    /** Returns the features of its operations. */
+    List<Feature> features();
+
     /** Returns the average pause between two steps. */
     Duration pause();
 

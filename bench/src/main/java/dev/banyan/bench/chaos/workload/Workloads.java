@@ -27,6 +27,9 @@ public final class Workloads {
     /** One in so many nodes only relays the plain topic. */
     private static final int RELAY_ONE_IN = 5;
 
+    /** How long a workload continues after the faults while it has yet to succeed, as on a busy machine. */
+    private static final Duration OVERTIME = Duration.ofMinutes(5);
+
     private static final Duration POLL = Duration.ofMillis(400);
 
     private final Cluster cluster;
@@ -40,7 +43,7 @@ public final class Workloads {
     private final List<CompletableFuture<Void>> followers = new ArrayList<>();
     private CompletableFuture<Void> replay = CompletableFuture.allOf();
 
-    /** @param period the workloads start no operation after its end */
+    /** @param period that of the faults; after it, only workloads that have yet to succeed start operations */
     public Workloads(Cluster cluster, Recorder recorder, Period period, long seed) {
         this.cluster = cluster;
         this.recorder = recorder;
@@ -71,7 +74,7 @@ public final class Workloads {
         AtomicLong batches = new AtomicLong();
         List<Ack> plain = List.of(Ack.SENT, Ack.ALL);
         workloads.addAll(List.of(
-                new Administrator(clients(), period),
+                new Administrator(clients()),
                 new Sender(clients()),
                 new Deployer(clients(), selectors),
                 new Downloader(clients()),
@@ -97,7 +100,7 @@ public final class Workloads {
     }
 
     private Clients clients() {
-        return new Clients(cluster, recorder, files, new Random(seeds.nextLong()));
+        return new Clients(cluster, recorder, files, period, new Random(seeds.nextLong()));
     }
 
     private void repeat(Workload workload) {
@@ -107,6 +110,12 @@ public final class Workloads {
             do {
                 workload.step();
             } while (period.continuesAfter(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
+            long deadline = recorder.now() + OVERTIME.toMillis();
+            while (recorder.now() < deadline
+                    && !workload.features().stream().filter(cluster.features()::contains).allMatch(recorder::hasProgressed)) {
+                Pause.of(POLL);
+                workload.step();
+            }
         }));
     }
 
@@ -155,7 +164,7 @@ public final class Workloads {
         Parallel.join(all.stream().filter(CompletableFuture::isDone).toList());
     }
 
-    /** Waits for the operations that were running when the period ended. */
+    /** Waits for the workloads to stop after the end of the faults. */
     public void awaitSteps() {
         Parallel.join(steps);
     }

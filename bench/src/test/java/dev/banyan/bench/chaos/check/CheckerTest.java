@@ -25,6 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Each history has the nodes a and b, and its events are one second apart. */
@@ -193,7 +195,7 @@ class CheckerTest {
         activate("a", 1);
         deploy(2, "b");
         activate("b", 2);
-        add("a", new Operation.RolledBack("shop", Result.SUCCESS, Map.of("b", "id1")));
+        add("a", new Operation.RolledBack("shop", Result.SUCCESS, true, Map.of("b", "id1")));
         activate("b", 1);
         status("CURRENT", 1);
 
@@ -221,8 +223,8 @@ class CheckerTest {
 
     @Test
     void aReadyMemberMustServeThePushAndAllMustConvergeOnIt() {
-        add("a", new Operation.Pushed("image", 1, Result.SUCCESS, NODES));
-        add("a", new Operation.Pushed("image", 2, Result.SUCCESS, NODES));
+        add("a", new Operation.Pushed("image", 1, Result.SUCCESS, 0, NODES));
+        add("a", new Operation.Pushed("image", 2, Result.SUCCESS, 0, NODES));
         heal();
         add("a", new Observation.Pulled("image", new Copy(2, List.of(new Copy.Defect("wrong blob", "")))));
         add("b", new Observation.Pulled("image", Copy.of(1)));
@@ -264,14 +266,25 @@ class CheckerTest {
     }
 
     @Test
-    void onlyALaterInterruptionExcusesALostMessage() {
+    void anInterruptionExcusesALostMessageOnlyIfItsNodeHasStoppedSince() {
         subscribe(1, Start.LATEST);
-        add("b", new Observation.Notified(1, Signal.INTERRUPTED));
         publish(1, Ack.SENT);
+        now += 60_000;
+        add("b", new Observation.Notified(1, Signal.INTERRUPTED));
         assertThat(violated()).containsExactly(Promise.T2);
 
-        add("b", new Observation.Notified(1, Signal.INTERRUPTED));
+        stop("a", Cause.SIGKILL);
         assertThat(violated()).isEmpty();
+    }
+
+    @Test
+    void aDeploymentThatAllNodesHaveLostIsAViolation() {
+        deploy(1, "b");
+        activate("b", 1);
+        heal();
+        NODES.forEach(node -> add(node, new Observation.Rollout("shop", "", "not found", Map.of())));
+
+        assertThat(violated()).containsExactly(Promise.D3);
     }
 
     @Test
@@ -352,17 +365,22 @@ class CheckerTest {
         assertThat(violated()).containsExactly(Promise.L1);
     }
 
+    private static Observation.Usage usage(long amount) {
+        return new Observation.Usage(
+                Stream.of(Observation.Resource.values()).collect(Collectors.toMap(resource -> resource, any -> amount)));
+    }
+
     @Test
     void growthIsALeakUnlessItEndsInTheFirstThird() {
         for (int minute = 0; minute < 90; minute++) {
             now = minute * 60_000L;
-            add("a", new Observation.Usage(Map.of(Observation.Resource.THREADS, 40L + Math.min(minute, 25))));
+            add("a", usage(40L + Math.min(minute, 25)));
         }
         assertThat(violated()).isEmpty();
 
         for (int minute = 0; minute < 90; minute++) {
             now += 60_000;
-            add("b", new Observation.Usage(Map.of(Observation.Resource.THREADS, 40L + minute / 4)));
+            add("b", usage(40L + minute / 4));
         }
         assertThat(violated()).containsExactly(Promise.R1);
     }
