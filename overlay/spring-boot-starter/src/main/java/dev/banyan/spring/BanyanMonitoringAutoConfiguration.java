@@ -2,6 +2,7 @@ package dev.banyan.spring;
 
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayMetrics;
+import java.util.function.Supplier;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
@@ -37,8 +38,9 @@ public final class BanyanMonitoringAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = {"banyanHealthIndicator", "banyanHealthContributor"})
         org.springframework.boot.actuate.health.HealthIndicator banyanHealthIndicator(Overlay node) {
+            Supplier<NodeHealth> probe = NodeHealth.probe(node);
             return () -> {
-                NodeHealth health = NodeHealth.of(node);
+                NodeHealth health = probe.get();
                 return org.springframework.boot.actuate.health.Health.status(health.status())
                         .withDetails(health.details())
                         .build();
@@ -53,8 +55,9 @@ public final class BanyanMonitoringAutoConfiguration {
         @Bean
         @ConditionalOnMissingBean(name = {"banyanHealthIndicator", "banyanHealthContributor"})
         org.springframework.boot.health.contributor.HealthIndicator banyanHealthIndicator(Overlay node) {
+            Supplier<NodeHealth> probe = NodeHealth.probe(node);
             return () -> {
-                NodeHealth health = NodeHealth.of(node);
+                NodeHealth health = probe.get();
                 return org.springframework.boot.health.contributor.Health.status(health.status())
                         .withDetails(health.details())
                         .build();

@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The health of a node, independent of the Spring Boot version.
@@ -30,8 +31,17 @@ record NodeHealth(String status, Map<String, Object> details) {
 
     /** Queries the node. Blocks for at most two seconds. */
     static NodeHealth of(Overlay node) {
+        return probe(node).get();
+    }
+
+    /** Returns a probe for repeated use. Each conversion of {@link Overlay#ended} is retained until the node stops. */
+    static Supplier<NodeHealth> probe(Overlay node) {
+        CompletableFuture<?> ended = node.ended().toCompletableFuture();
+        return () -> of(node, ended);
+    }
+
+    private static NodeHealth of(Overlay node, CompletableFuture<?> ended) {
         try {
-            CompletableFuture<?> ended = node.ended().toCompletableFuture();
             if (ended.isDone()) {
                 ended.get();
                 return down(node, "the node has stopped");

@@ -28,6 +28,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,9 @@ public final class Hooks implements AutoCloseable {
     /** Names for which the program runs or is to run. */
     private static final int NAMES_MAX = 1000;
 
+    /** After so many runs, the records of deleted files are swept. */
+    static final int SWEEP_EVERY = 64;
+
     private static final Duration IDLE = Duration.ofSeconds(10);
     /** More than it takes to end a program that does not heed SIGTERM. */
     private static final Duration STOP_TIME = Duration.ofSeconds(10);
@@ -66,6 +70,9 @@ public final class Hooks implements AutoCloseable {
     private final ThreadPoolExecutor runs;
     private final ThreadPoolExecutor deployedRuns;
     private final Map<String, Turn> turns = new HashMap<>();
+
+    private int runsSinceSweep;
+    private Set<HookRecord> orphans = Set.of();
     private final Set<HookProcess> running = ConcurrentHashMap.newKeySet();
     private volatile boolean stopping;
     private volatile boolean abandoned;
@@ -483,6 +490,19 @@ public final class Hooks implements AutoCloseable {
             turn.next = null;
             begin(next);
         }
+        if (++runsSinceSweep == SWEEP_EVERY) {
+            runsSinceSweep = 0;
+            sweep();
+        }
+    }
+
+    /** Removes the finished records whose files were gone at the previous sweep too, when their results were long reported. */
+    private void sweep() {
+        Map<Boolean, Set<HookRecord>> byAge = notes.all().stream()
+                .filter(note -> note.result().isPresent() && !Files.exists(note.path(), LinkOption.NOFOLLOW_LINKS))
+                .collect(Collectors.partitioningBy(orphans::contains, Collectors.toSet()));
+        byAge.getOrDefault(true, Set.of()).forEach(notes::remove);
+        orphans = byAge.getOrDefault(false, Set.of());
     }
 
     private void recordSuccess(HookRecord note, HookRun how) {

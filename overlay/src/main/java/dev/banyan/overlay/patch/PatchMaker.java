@@ -76,6 +76,9 @@ final class PatchMaker {
 
     private final Patches.Wiring wiring;
     private final GroupContext group;
+    /** Converted once, because each conversion is retained until the group ends. */
+    private final CompletableFuture<?> groupEnded;
+
     private final Bases stored;
     private final Map<TransferId, Job> jobs = new LinkedHashMap<>();
     /** This node's transfers of patches, by key. The coordinator bounds their number. */
@@ -87,6 +90,7 @@ final class PatchMaker {
     PatchMaker(Patches.Wiring wiring, Bases stored) {
         this.wiring = wiring;
         this.group = wiring.transfers().group();
+        this.groupEnded = group.ended().toCompletableFuture();
         this.stored = stored;
     }
 
@@ -123,7 +127,7 @@ final class PatchMaker {
     }
 
     private boolean isOver(Job job) {
-        return job.over || group.ended().toCompletableFuture().isDone();
+        return job.over || groupEnded.isDone();
     }
 
     /**

@@ -98,6 +98,19 @@ class HooksTest {
     }
 
     @Test
+    void theRecordsOfDeletedFilesAreRemovedWhileTheNodeRuns() throws Exception {
+        begin(SOON, "test $BANYAN_NAME = kept || rm \"$BANYAN_PATH\"");
+        result(arrives("consumed", "a"));
+        for (int run = 0; run <= 2 * Hooks.SWEEP_EVERY; run++) {
+            result(arrives("kept", "version " + run));
+        }
+
+        assertThat(new HookRecords(directory.resolve("notes")).all())
+                .extracting(HookRecord::path)
+                .containsExactly(target("kept"));
+    }
+
+    @Test
     void theProgramLearnsWhatHasArrivedAndTellsHowItEnds() throws Exception {
         begin(
                 SOON,

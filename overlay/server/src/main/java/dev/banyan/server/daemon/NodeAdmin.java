@@ -96,11 +96,14 @@ final class NodeAdmin implements AdminBackend {
     private final SubmittedTransfers sent;
     private final LostMembers lost = new LostMembers();
     private final Readiness readiness;
+    /** Converted once, because each conversion is retained until the node stops. */
+    private final CompletableFuture<?> ended;
 
     /** @param reload reloads the configuration; may block */
     NodeAdmin(OverlayNode node, GroupMember group, ImageBackend images, Supplier<ReloadReport> reload) {
         this.images = images;
         this.node = node;
+        this.ended = node.ended().toCompletableFuture();
         this.group = group;
         this.reload = reload;
         this.readiness = new Readiness(node.settings().edge().isEdge());
@@ -111,7 +114,7 @@ final class NodeAdmin implements AdminBackend {
 
     /** The cluster and the member table forget a dead member after about a minute, whether or not a console was open to see it. */
     private void watchMembers() {
-        if (node.ended().toCompletableFuture().isDone()) {
+        if (ended.isDone()) {
             return;
         }
         observeMemberTable();
