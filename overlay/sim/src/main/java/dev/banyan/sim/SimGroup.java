@@ -235,6 +235,11 @@ public final class SimGroup {
         return source.transfers().nextId();
     }
 
+    /** Sets a node's {@code banyan.bulk.cross-site-limit}, now. */
+    public void limitCrossSite(int index, long bitsPerSecond) {
+        simulation.command(index, new SimNode.LimitCrossSite(bitsPerSecond));
+    }
+
     /** Lets a node write its value in a table, now; empty to remove it. */
     public void put(int index, String table, Optional<Value> value) {
         simulation.command(index, new SimNode.PutValue(table, value));

@@ -45,6 +45,9 @@ public final class SimNode implements SimProcess {
     /** Lets the node send a file. */
     record SendFile(long fileBytes, int chunkBytes, int stripes, RecipientSet takers) {}
 
+    /** Sets the node's cross-site limit. */
+    record LimitCrossSite(long bitsPerSecond) {}
+
     /** Lets the node send a stream. */
     record SendStream(SimProducer producer, int chunkBytes, int stripes) {}
 
@@ -438,6 +441,8 @@ public final class SimNode implements SimProcess {
                 group.mail(shell.now(), received.from(), received.message());
             } else if (event.command() instanceof SendFile file) {
                 transfers.send(file.fileBytes(), file.chunkBytes(), file.stripes(), file.takers());
+            } else if (event.command() instanceof LimitCrossSite limit) {
+                group.crossSiteLimited(shell.now(), limit.bitsPerSecond());
             } else if (event.command() instanceof SendStream stream) {
                 transfers.send(stream.producer(), stream.chunkBytes(), stream.stripes());
             } else if (event.command() instanceof PutValue put) {

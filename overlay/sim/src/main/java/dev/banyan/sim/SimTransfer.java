@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.CoreInspection;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -39,6 +40,8 @@ public final class SimTransfer implements SimLinks.Owner {
         void progressed(TransferHeader header, MemberState state);
 
         void measured(TransferHeader header, AccessRate rate);
+
+        void slotWanted(TransferHeader header, SiteSlot.Request request);
     }
 
     private static final class Bulk {
@@ -225,6 +228,10 @@ public final class SimTransfer implements SimLinks.Owner {
 
     void planned(List<Optional<NodeId>> parents) {
         carryOut(core.planned(shell.now(), parents));
+    }
+
+    void tell(TransferCore.Call call) {
+        carryOut(call.on(core, shell.now()));
     }
 
     void cancel(String reason) {
@@ -553,6 +560,11 @@ public final class SimTransfer implements SimLinks.Owner {
         @Override
         public void measured(TransferEffect.Measured effect) {
             shell.after(0, () -> listener.measured(core.header(), effect.rate()));
+        }
+
+        @Override
+        public void slotWanted(TransferEffect.SlotWanted effect) {
+            shell.after(0, () -> listener.slotWanted(core.header(), effect.request()));
         }
 
         @Override

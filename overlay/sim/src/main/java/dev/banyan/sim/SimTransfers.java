@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -298,6 +299,11 @@ public final class SimTransfers implements SimTransfer.Listener {
         tell((directory, now) -> directory.measured(now, header.id(), rate));
     }
 
+    @Override
+    public void slotWanted(TransferHeader header, SiteSlot.Request request) {
+        tell((directory, now) -> directory.slotWanted(now, header.id(), request));
+    }
+
     // ---- what the group asks for
 
     void start(CoordinatorEffect.Start effect) {
@@ -351,6 +357,14 @@ public final class SimTransfers implements SimTransfer.Listener {
 
     void planned(CoordinatorEffect.Planned effect) {
         later(effect.id(), transfer -> transfer.planned(effect.parents()));
+    }
+
+    void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+        later(effect.id(), transfer -> transfer.tell((core, now) -> core.crossSiteLimited(now, effect.bitsPerSecond())));
+    }
+
+    void slotGranted(CoordinatorEffect.SlotGranted effect) {
+        later(effect.id(), transfer -> transfer.tell((core, now) -> core.slotGranted(now, effect.inbound(), effect.slot())));
     }
 
     void end(CoordinatorEffect.End effect) {

@@ -446,6 +446,16 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
     public void limited(CoordinatorEffect.Limited effect) {}
 
     @Override
+    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+        node.transfers().crossSiteLimited(effect);
+    }
+
+    @Override
+    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
+        node.transfers().slotGranted(effect);
+    }
+
+    @Override
     public void signed(CoordinatorEffect.Signed effect) {}
 
     @Override

@@ -349,6 +349,12 @@ final class LargeGroup implements GroupActions, TransferActions, StateActions {
     public void limited(CoordinatorEffect.Limited effect) {}
 
     @Override
+    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {}
+
+    @Override
+    public void slotGranted(CoordinatorEffect.SlotGranted effect) {}
+
+    @Override
     public void signed(CoordinatorEffect.Signed effect) {}
 
     @Override

@@ -210,6 +210,11 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     }
 
     @Override
+    public void slotWanted(TransferEffect.SlotWanted effect) {
+        wiring.listener().slotWanted(effect.request());
+    }
+
+    @Override
     public void progressed(TransferEffect.Progressed effect) {
         if (effect.state().isFinal()) {
             // Before the news itself: whoever hears of it looks at the figures.

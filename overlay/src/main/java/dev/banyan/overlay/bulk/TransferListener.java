@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.tree.protocol.NodeId;
@@ -20,6 +21,9 @@ public interface TransferListener {
 
     /** What this node received and sent of the file in the last second or somewhat more. */
     void measured(AccessRate rate);
+
+    /** The transfer needs a share of the cross-site limit, and waits for {@link TransferRunner#slotGranted}. */
+    void slotWanted(SiteSlot.Request request);
 
     /** Figures of the transfer; at most every {@code snapshot-interval}, just before {@link #stateChanged} to what is final, and at the end. */
     void snapshot(TransferSnapshot snapshot);

@@ -11,6 +11,7 @@ import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.Link;
@@ -336,6 +337,16 @@ public final class TransferRunner {
      */
     public void limit(long bitsPerSecond) {
         wiring.limit().rate(bitsPerSecond);
+    }
+
+    /** See {@link TransferCore#crossSiteLimited}. */
+    public void crossSiteLimited(long bitsPerSecond) {
+        execute(() -> handle((core, now) -> core.crossSiteLimited(now, bitsPerSecond)));
+    }
+
+    /** The response to {@link TransferListener#slotWanted}. */
+    public void slotGranted(boolean inbound, SiteSlot slot) {
+        execute(() -> handle((core, now) -> core.slotGranted(now, inbound, slot)));
     }
 
     /** Closes the open links to a peer. */

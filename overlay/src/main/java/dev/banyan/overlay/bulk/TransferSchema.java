@@ -32,6 +32,8 @@ public final class TransferSchema {
                     new Kind(TransferMessage.ContentSought.class, "T.ContentSought"),
                     new Kind(TransferMessage.ContentKept.class, "T.ContentKept"),
                     new Kind(TransferMessage.CachesSearched.class, "T.CachesSearched"),
+                    new Kind(TransferMessage.SlotWanted.class, "T.SlotWanted"),
+                    new Kind(TransferMessage.SlotGranted.class, "T.SlotGranted"),
                     new Kind(MemberState.Waiting.class, "M.Waiting"),
                     new Kind(MemberState.Receiving.class, "M.Receiving"),
                     new Kind(MemberState.Verified.class, "M.Verified"),

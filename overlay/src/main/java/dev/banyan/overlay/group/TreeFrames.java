@@ -105,6 +105,7 @@ final class TreeFrames {
                 || message instanceof TransferMessage.RouteWanted
                 || message instanceof TransferMessage.RecipientsNamed
                 || message instanceof TransferMessage.Progress
+                || message instanceof TransferMessage.SlotWanted
                 || message instanceof TransferMessage.Signed;
         if (isLater && version < WireVersions.EDGES) {
             return Optional.empty();

@@ -106,6 +106,7 @@ public final class GroupMember implements Group {
     private volatile Optional<Path> receiveDirectory;
     private volatile long rootSinceNanos;
     private volatile long upLimitBitsPerSecond;
+    private volatile long crossSiteLimitBitsPerSecond;
     private volatile boolean awaitsContact;
 
     /** Joining waits for it, so that the first subscription knows whether its topic is stored. */
@@ -241,7 +242,7 @@ public final class GroupMember implements Group {
         Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
                 group, services, new SessionTransfers.Wiring(this, labels, storage.get(), releases.get())));
         SessionFeatures features = new SessionFeatures(group, transfers, state.actions(links));
-        features.applyUpLimit(() -> upLimitBitsPerSecond);
+        features.applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
         return features;
     }
 
@@ -345,10 +346,11 @@ public final class GroupMember implements Group {
         closeStreams();
     }
 
-    /** Reports the node's upload limit, in bits per second; 0 for no limit. */
-    public void upLimited(long bitsPerSecond) {
-        upLimitBitsPerSecond = bitsPerSecond;
-        session().features().applyUpLimit(() -> upLimitBitsPerSecond);
+    /** Reports the node's upload limit and its cross-site limit; 0 for no limit. */
+    public void limited(long upBitsPerSecond, long crossSiteBitsPerSecond) {
+        upLimitBitsPerSecond = upBitsPerSecond;
+        crossSiteLimitBitsPerSecond = crossSiteBitsPerSecond;
+        session().features().applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
     }
 
     /** Empty if this node only relays. */

@@ -97,6 +97,16 @@ final class LazyTransfers implements TransferFeature {
     }
 
     @Override
+    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+        transfers().crossSiteLimited(effect);
+    }
+
+    @Override
+    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
+        transfers().slotGranted(effect);
+    }
+
+    @Override
     public void signed(CoordinatorEffect.Signed effect) {
         transfers().signed(effect);
     }

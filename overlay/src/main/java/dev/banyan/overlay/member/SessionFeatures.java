@@ -46,8 +46,11 @@ public final class SessionFeatures implements GroupFeatures {
         return parts.get().fetches();
     }
 
-    /** Passes the node's upload limit to the planner of transfers. The value is read on the event loop, so the latest one wins. */
-    void applyUpLimit(LongSupplier bitsPerSecond) {
-        group.enqueue(() -> group.tell((core, now) -> core.upLimited(now, bitsPerSecond.getAsLong())));
+    /** Passes the node's limits to the group's core. The values are read on the event loop, so the latest ones win. */
+    void applyLimits(LongSupplier upBitsPerSecond, LongSupplier crossSiteBitsPerSecond) {
+        group.enqueue(() -> group.tell((core, now) -> {
+            core.upLimited(now, upBitsPerSecond.getAsLong());
+            core.crossSiteLimited(now, crossSiteBitsPerSecond.getAsLong());
+        }));
     }
 }

@@ -414,6 +414,7 @@ public final class OverlayNode implements Overlay {
                     "the cross-site limit must be 0 to " + SendOptions.LIMIT_MAX + " bit/s, was " + bitsPerSecond);
         }
         crossSiteLimit.rate(bitsPerSecond);
+        tellLimits(groups.values());
         LOG.info("node {} changed its limit between sites to {} bit/s (0 means no limit)", name(), bitsPerSecond);
     }
 
@@ -441,7 +442,7 @@ public final class OverlayNode implements Overlay {
 
     /** In the order of the changes. */
     private synchronized void tellLimits(Collection<GroupMember> members) {
-        members.forEach(member -> member.upLimited(limits.upBitsPerSecond()));
+        members.forEach(member -> member.limited(limits.upBitsPerSecond(), crossSiteLimit.rate()));
     }
 
     @Override

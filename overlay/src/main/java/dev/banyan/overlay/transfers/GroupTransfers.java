@@ -18,6 +18,7 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -314,6 +315,22 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     }
 
     @Override
+    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.runner().crossSiteLimited(effect.bitsPerSecond());
+        }
+    }
+
+    @Override
+    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
+        Run run = running.get(effect.id());
+        if (run != null) {
+            run.runner().slotGranted(effect.inbound(), effect.slot());
+        }
+    }
+
+    @Override
     public void signed(CoordinatorEffect.Signed effect) {
         Run run = running.get(effect.id());
         if (run != null) {
@@ -476,6 +493,11 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             boolean busy = cpuWait.wasBusy();
             pass((coordinator, now) -> coordinator.measured(now, id, rate, busy));
             group.later(() -> patches.measured(rate));
+        }
+
+        @Override
+        public void slotWanted(SiteSlot.Request request) {
+            pass((coordinator, now) -> coordinator.slotWanted(now, id, request));
         }
 
         @Override

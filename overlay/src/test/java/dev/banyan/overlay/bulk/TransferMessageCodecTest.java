@@ -19,6 +19,7 @@ import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -148,6 +149,9 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 false,
                                 List.of(List.of(0), List.of()),
                                 List.of(0)))),
+                new TransferMessage.SlotWanted(
+                        SOURCE, 9, Site.labelled("eu/a"), 20_000_000, true, new SiteSlot.Request(true, 1 << 16, 1 << 20)),
+                new TransferMessage.SlotGranted(SOURCE, 9, new SiteSlot(5_000_000, 400_000_000, 1 << 20)),
                 new TransferMessage.RouteWanted(ID, SOURCE),
                 new TransferMessage.RecipientsNamed(ID, List.of("quito", "bern")),
                 new TransferMessage.Progress(ID, 1L << 40),

@@ -17,6 +17,7 @@ import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -295,6 +296,9 @@ final class TransferNode implements TransferListener {
                 DirectoryStore.NONE,
                 this);
     }
+
+    @Override
+    public void slotWanted(SiteSlot.Request request) {}
 
     @Override
     public void measured(AccessRate rate) {

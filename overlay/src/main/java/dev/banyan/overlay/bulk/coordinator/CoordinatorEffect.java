@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.PlanJob;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -111,6 +112,22 @@ public sealed interface CoordinatorEffect {
         }
     }
 
+    /** The cross-site limit has changed: for {@link TransferCore#crossSiteLimited}. */
+    record CrossSiteLimited(TransferId id, long bitsPerSecond) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.crossSiteLimited(this);
+        }
+    }
+
+    /** The response to {@link TransferCoordinator#slotWanted}: for {@link TransferCore#slotGranted}. */
+    record SlotGranted(TransferId id, boolean inbound, SiteSlot slot) implements CoordinatorEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.slotGranted(this);
+        }
+    }
+
     /** The signature of a transfer that has started on this node is known. */
     record Signed(TransferId id, TransferSignature signature) implements CoordinatorEffect {
         @Override
@@ -204,6 +221,10 @@ public sealed interface CoordinatorEffect {
         void planned(Planned effect);
 
         void limited(Limited effect);
+
+        void crossSiteLimited(CrossSiteLimited effect);
+
+        void slotGranted(SlotGranted effect);
 
         void signed(Signed effect);
 

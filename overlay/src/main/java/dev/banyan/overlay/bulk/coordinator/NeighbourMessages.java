@@ -15,6 +15,7 @@ final class NeighbourMessages {
     private final RouteDistribution routes;
     private final AccessReports access;
     private final FetchLeases leases;
+    private final SiteSlots slots;
 
     NeighbourMessages(
             Neighbourhood neighbourhood,
@@ -23,7 +24,8 @@ final class NeighbourMessages {
             Planning planning,
             RouteDistribution routes,
             AccessReports access,
-            FetchLeases leases) {
+            FetchLeases leases,
+            SiteSlots slots) {
         this.neighbourhood = neighbourhood;
         this.transfers = transfers;
         this.lifecycle = lifecycle;
@@ -31,6 +33,7 @@ final class NeighbourMessages {
         this.routes = routes;
         this.access = access;
         this.leases = leases;
+        this.slots = slots;
     }
 
     /** Nothing is believed of who is no neighbour. */
@@ -269,6 +272,20 @@ final class NeighbourMessages {
         public void contentKept(TransferMessage.ContentKept message) {
             if (role == LinkRole.CHILD) {
                 leases.kept(message, from, nowNanos);
+            }
+        }
+
+        @Override
+        public void slotWanted(TransferMessage.SlotWanted message) {
+            if (role == LinkRole.CHILD) {
+                slots.wanted(message, nowNanos);
+            }
+        }
+
+        @Override
+        public void slotGranted(TransferMessage.SlotGranted message) {
+            if (role == LinkRole.PARENT) {
+                slots.granted(message);
             }
         }
 

@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
@@ -57,6 +58,7 @@ public final class TransferCoordinator {
     private final Lifecycle lifecycle;
     private final GracefulLeave leaving;
     private final FetchLeases leases;
+    private final SiteSlots slots;
     private final NeighbourMessages messages;
     private long nowNanos;
     private boolean starved;
@@ -75,7 +77,8 @@ public final class TransferCoordinator {
         this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
         this.leases = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
-        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases);
+        this.slots = new SiteSlots(neighbourhood, roster, group, effects::add);
+        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases, slots);
     }
 
     // ---- what it is told: each returns what the shell must do, in order; times are monotonic and never decrease
@@ -204,6 +207,28 @@ public final class TransferCoordinator {
      */
     public List<CoordinatorEffect> upLimited(long nowNanos, long bitsPerSecond) {
         access.limited(bitsPerSecond, nowNanos);
+        return update(nowNanos);
+    }
+
+    /** Sets the limit on the traffic of this node's site with other sites; 0, the initial value, for none. */
+    public List<CoordinatorEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
+        if (bitsPerSecond != slots.limitBitsPerSecond()) {
+            slots.limit(bitsPerSecond, nowNanos);
+            for (TransferRecord transfer : transfers.view()) {
+                effects.add(new CoordinatorEffect.CrossSiteLimited(transfer.header.id(), bitsPerSecond));
+            }
+        }
+        return update(nowNanos);
+    }
+
+    /** The value of {@link #crossSiteLimited}, for transfers that start. */
+    public long crossSiteLimitBitsPerSecond() {
+        return slots.limitBitsPerSecond();
+    }
+
+    /** A transfer needs a share of the cross-site limit; what {@link TransferEffect.SlotWanted} says. Answered by SlotGranted. */
+    public List<CoordinatorEffect> slotWanted(long nowNanos, TransferId id, SiteSlot.Request request) {
+        slots.request(id, request, nowNanos);
         return update(nowNanos);
     }
 
@@ -412,6 +437,7 @@ public final class TransferCoordinator {
         this.nowNanos = nowNanos;
         roster.tick(nowNanos);
         leases.update(nowNanos);
+        slots.update(nowNanos);
         for (TransferRecord transfer : transfers.due(nowNanos)) {
             update(transfer);
             transfer.dueNanos = nextWakeNanos(transfer);
@@ -458,7 +484,7 @@ public final class TransferCoordinator {
     public long nextWakeNanos() {
         long wake = Math.min(roster.nextWakeNanos(), leaving.nextWakeNanos());
         wake = Math.min(wake, leases.nextWakeNanos(nowNanos));
-        wake = Math.min(wake, transfers.nextChangedNanos());
+        wake = Math.min(wake, Math.min(transfers.nextChangedNanos(), slots.nextWakeNanos()));
         for (TransferRecord transfer : transfers.view()) {
             wake = Math.min(wake, transfer.isDirty() ? nextWakeNanos(transfer) : transfer.dueNanos);
         }

@@ -3,6 +3,7 @@ package dev.banyan.overlay.bulk.coordinator;
 import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
@@ -344,6 +345,32 @@ public sealed interface TransferMessage {
         }
     }
 
+    /**
+     * A member needs a share of its site's cross-site limit: goes up to the root. Earlier releases drop it.
+     *
+     * @param limitChanged whether the member's previous request had another limit
+     */
+    record SlotWanted(NodeId member, long number, Site site, long limitBitsPerSecond, boolean limitChanged, SiteSlot.Request request) implements TransferMessage {
+        public SlotWanted {
+            if (limitBitsPerSecond < 1) {
+                throw new IllegalArgumentException("the cross-site limit must be positive, was " + limitBitsPerSecond);
+            }
+        }
+
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.slotWanted(this);
+        }
+    }
+
+    /** The response to the {@link SlotWanted} with the same number: goes down to the member. */
+    record SlotGranted(NodeId member, long number, SiteSlot slot) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.slotGranted(this);
+        }
+    }
+
     /** One method per kind. */
     interface Visitor {
         void announce(Announce message);
@@ -385,5 +412,9 @@ public sealed interface TransferMessage {
         void contentKept(ContentKept message);
 
         void cachesSearched(CachesSearched message);
+
+        void slotWanted(SlotWanted message);
+
+        void slotGranted(SlotGranted message);
     }
 }

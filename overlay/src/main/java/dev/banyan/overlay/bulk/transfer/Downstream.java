@@ -125,6 +125,12 @@ final class Downstream {
         return toPushCount;
     }
 
+    /** The number of chunks that are to be pushed or were asked for. */
+    int dueCount() {
+        return toPushCount
+                + (int) asked.stream().filter(index -> !toPush.get(index)).count();
+    }
+
     int unsentCount() {
         return unsent.size();
     }

@@ -65,6 +65,7 @@ final class Intake {
             return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
         }
         link.receivedBytes += bytes;
+        state.inbound.refund(link, bytes - wireBytes);
         came(link, state.stripeOf(index));
         link.peerHas.set(index);
         link.news.clear(index);

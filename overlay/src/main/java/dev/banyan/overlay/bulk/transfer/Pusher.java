@@ -2,7 +2,7 @@ package dev.banyan.overlay.bulk.transfer;
 
 /**
  * Sends chunks to peers: to those that take this node as upstream what they lack, to any what it asks for; within the
- * peer's grant and {@code unsent-chunks-limit}. Each link is served by itself, so a slow peer gates nobody.
+ * peer's grant, {@code unsent-chunks-limit} and the {@link SiteAllowance}. Each link is served by itself, so a slow peer gates nobody.
  */
 final class Pusher {
     private final TransferState state;
@@ -23,12 +23,24 @@ final class Pusher {
         do {
             limit = even.limit();
             for (BulkPeer link : state.links.values()) {
-                if (link.mapReceived) {
+                if (!state.outbound.appliesTo(link)) {
                     pump(link);
                 }
             }
+            state.outbound.linksInTurn().forEach(this::pump);
             even.update();
         } while (even.limit() > limit);
+        long waitingBytes = 0;
+        for (BulkPeer link : state.outbound.linksInTurn()) {
+            waitingBytes += sendableBytes(link.downstream);
+        }
+        state.outbound.need(waitingBytes);
+    }
+
+    private long sendableBytes(Downstream downstream) {
+        return Math.min(
+                downstream.grantBytes() - downstream.sentBytes(),
+                state.bytesOf(downstream.dueCount(), downstream::needs));
     }
 
     /**
@@ -54,7 +66,7 @@ final class Pusher {
 
     private void pump(BulkPeer link) {
         Downstream downstream = link.downstream;
-        while (downstream.unsentCount() < state.settings.unsentChunksLimit()) {
+        while (link.mapReceived && downstream.unsentCount() < state.settings.unsentChunksLimit()) {
             int index = downstream.next(even.limit());
             if (index < 0) {
                 return;
@@ -63,7 +75,7 @@ final class Pusher {
             int page = state.header.pageOf(index);
             state.sendPages(link, page, Math.min(page + state.pagesAhead(), state.header.pageCount()));
             int bytes = state.header.chunkLength(index);
-            if (!downstream.maySend(bytes)) {
+            if (!downstream.maySend(bytes) || !state.outbound.spend(link, bytes)) {
                 return;
             }
             downstream.sending(index, bytes);

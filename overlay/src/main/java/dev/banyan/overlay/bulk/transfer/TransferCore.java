@@ -92,6 +92,13 @@ public final class TransferCore {
         return core;
     }
 
+    /** Sets the initial value of {@link #crossSiteLimited}, before the first input, and returns this core. */
+    public TransferCore withCrossSiteLimit(long bitsPerSecond) {
+        state.inbound.limit(bitsPerSecond);
+        state.outbound.limit(bitsPerSecond);
+        return this;
+    }
+
     // ---- what the shell asks
 
     /** The transfer's header; of a stream another one once its end is known. */
@@ -164,6 +171,7 @@ public final class TransferCore {
         }
         long wake = Math.min(Math.min(news.nextWakeNanos(), pulls.nextWakeNanos()), pusher.nextWakeNanos());
         wake = Math.min(wake, Math.min(upstreams.nextWakeNanos(), meter.nextWakeNanos()));
+        wake = Math.min(wake, Math.min(state.inbound.nextWakeNanos(), state.outbound.nextWakeNanos()));
         return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
     }
 
@@ -279,6 +287,7 @@ public final class TransferCore {
         return onLink(nowNanos, link, open -> {
             if (open.downstream.sent(index)) {
                 sent(open, wireBytes);
+                state.outbound.refund(open, state.header.chunkLength(index) - wireBytes);
                 open.keptUp |= !linksSlow;
             }
         });
@@ -316,6 +325,21 @@ public final class TransferCore {
     public List<TransferEffect> planned(long nowNanos, List<Optional<NodeId>> parents) {
         state.nowNanos = nowNanos;
         upstreams.planned(parents);
+        return update();
+    }
+
+    /** Sets the limit on the traffic of this node's site with other sites; 0, the initial value, for none. */
+    public List<TransferEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
+        state.nowNanos = nowNanos;
+        withCrossSiteLimit(bitsPerSecond);
+        credit.limitChanged();
+        return update();
+    }
+
+    /** The response to a SlotWanted effect. */
+    public List<TransferEffect> slotGranted(long nowNanos, boolean inbound, SiteSlot slot) {
+        state.nowNanos = nowNanos;
+        (inbound ? state.inbound : state.outbound).granted(slot);
         return update();
     }
 

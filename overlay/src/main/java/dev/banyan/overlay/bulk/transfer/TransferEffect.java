@@ -144,6 +144,14 @@ public sealed interface TransferEffect {
         }
     }
 
+    /** Requests a share of the cross-site limit; {@link TransferCore#slotGranted} is the response. */
+    record SlotWanted(SiteSlot.Request request) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.slotWanted(this);
+        }
+    }
+
     /** Why received bytes are not used; each is counted. */
     enum DropReason {
         /** The node has the chunk or page, or is getting it from elsewhere and has it in hand. */
@@ -208,5 +216,7 @@ public sealed interface TransferEffect {
         void progressed(Progressed effect);
 
         void measured(Measured effect);
+
+        void slotWanted(SlotWanted effect);
     }
 }

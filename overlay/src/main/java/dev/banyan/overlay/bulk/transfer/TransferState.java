@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** What the parts of one {@link TransferCore} share: the chunks, the links, the effects of the input at hand. */
@@ -25,6 +26,8 @@ final class TransferState {
 
     final StreamEnd end = new StreamEnd(this);
     final SiteBorder border = new SiteBorder(this);
+    final SiteAllowance inbound = new SiteAllowance(this, true);
+    final SiteAllowance outbound = new SiteAllowance(this, false);
     final TransferSettings settings;
     final boolean isSource;
     final ChunkTable chunks;
@@ -193,6 +196,23 @@ final class TransferState {
         BitSet some = (BitSet) all.clone();
         some.and(stripeChunks(stripe));
         return some;
+    }
+
+    /** The bytes of the stripes that this node lacks. */
+    long lackingBytes(StripeSet stripes) {
+        long count = 0;
+        for (int stripe = 0; stripe < upstreams.length; stripe++) {
+            count += stripes.has(stripe) ? chunks.lackingCountOf(stripe) : 0;
+        }
+        return bytesOf(count, last -> stripes.has(last) && chunks.lacks(last));
+    }
+
+    /** The size of some chunks, given a test of whether the file's last chunk, which may be short, is among them. */
+    long bytesOf(long count, IntPredicate includes) {
+        int last = header.chunkCount() - 1;
+        return count > 0 && includes.test(last)
+                ? (count - 1) * header.chunkBytes() + header.chunkLength(last)
+                : count * header.chunkBytes();
     }
 
     /** Whether the source of the transfer is at the other end. */

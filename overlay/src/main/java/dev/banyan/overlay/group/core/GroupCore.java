@@ -159,10 +159,11 @@ public final class GroupCore {
 
     /** The core of a transfer that {@link TransferActions#start} begins. A receiver first hears what it has of the file. */
     public TransferCore newTransfer(CoordinatorEffect.Start start) {
-        return start.learntFrom().isEmpty()
+        TransferCore core = start.learntFrom().isEmpty()
                 ? TransferCore.source(start.header(), settings.transfer())
                 : TransferCore.recovering(
                         start.header(), settings.transfer(), start.learntFrom(), recipientCount(start.header()));
+        return core.withCrossSiteLimit(directory.crossSiteLimitBitsPerSecond());
     }
 
     /** An estimate. A new edge node knows only itself until the member table arrives. */
@@ -556,6 +557,13 @@ public final class GroupCore {
         if (bitsPerSecond != upLimitBitsPerSecond) {
             upLimitBitsPerSecond = bitsPerSecond;
             transfer(now, (coordinator, at) -> coordinator.upLimited(at, bitsPerSecond));
+        }
+    }
+
+    /** Sets the limit on the file data that leaves this node's site, and on the data that enters it; 0, the initial value, for no limit. */
+    public void crossSiteLimited(long now, long bitsPerSecond) {
+        if (bitsPerSecond != directory.crossSiteLimitBitsPerSecond()) {
+            transfer(now, (coordinator, at) -> coordinator.crossSiteLimited(at, bitsPerSecond));
         }
     }
 

@@ -31,6 +31,12 @@ public interface TransferActions {
     /** Changes the rate limit of a transfer. */
     void limited(CoordinatorEffect.Limited effect);
 
+    /** Changes the cross-site limit of a transfer. */
+    void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect);
+
+    /** Passes a share of the cross-site limit to a transfer. */
+    void slotGranted(CoordinatorEffect.SlotGranted effect);
+
     /** Passes on the source's signature of a transfer. */
     void signed(CoordinatorEffect.Signed effect);
 

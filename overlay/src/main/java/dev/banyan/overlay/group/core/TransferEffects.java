@@ -73,6 +73,16 @@ final class TransferEffects implements CoordinatorEffect.Visitor {
     }
 
     @Override
+    public void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
+        transfers.crossSiteLimited(effect);
+    }
+
+    @Override
+    public void slotGranted(CoordinatorEffect.SlotGranted effect) {
+        transfers.slotGranted(effect);
+    }
+
+    @Override
     public void signed(CoordinatorEffect.Signed effect) {
         transfers.signed(effect);
     }

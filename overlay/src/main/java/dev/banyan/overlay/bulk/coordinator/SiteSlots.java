@@ -1,0 +1,147 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Shares the cross-site limit among the members of a site. Each member obtains the {@link SiteSlot}s of its transfers from the root, which books them
+ * in its {@link SlotLedger}. While the root does not respond, because it has failed or an earlier release is on the path, the member books its own
+ * slots at a fraction of the limit.
+ */
+final class SiteSlots {
+    /** The timeout of a request, and the interval at which a root that has missed it is tried again. */
+    private static final long TIMEOUT_NANOS = 2_000_000_000L;
+
+    /** A member without a root uses this fraction of the limit, because four members share a site's link in one transfer. */
+    private static final int FALLBACK_DIVISOR = 4;
+
+    /** A new root leaves this time to the slots that its predecessor has granted. */
+    private static final long HANDOVER_NANOS = 1_000_000_000L;
+
+    private record Pending(TransferId id, SiteSlot.Request request, long deadlineNanos) {}
+
+    private final Neighbourhood neighbourhood;
+    private final MemberTracker roster;
+    private final GroupView group;
+    private final Consumer<CoordinatorEffect> effects;
+    private final SlotLedger shared = new SlotLedger();
+    private final SlotLedger fallback = new SlotLedger();
+
+    /** By number, the oldest first. A transfer has at most one in each direction. */
+    private final Map<Long, Pending> pending = new LinkedHashMap<>();
+
+    private long limitBitsPerSecond;
+    private boolean limitChanged;
+    private long lastNumber;
+    private boolean rootSilent;
+    private long retryNanos = Long.MIN_VALUE;
+    private boolean hadParent;
+    private long handoverEndsNanos = Long.MIN_VALUE;
+
+    SiteSlots(Neighbourhood neighbourhood, MemberTracker roster, GroupView group, Consumer<CoordinatorEffect> effects) {
+        this.neighbourhood = neighbourhood;
+        this.roster = roster;
+        this.group = group;
+        this.effects = effects;
+    }
+
+    long limitBitsPerSecond() {
+        return limitBitsPerSecond;
+    }
+
+    /** Changes this node's limit. The transfers repeat their requests when they learn of it. */
+    void limit(long bitsPerSecond, long nowNanos) {
+        limitChanged |= limitBitsPerSecond > 0;
+        limitBitsPerSecond = bitsPerSecond;
+        pending.clear();
+        fallback.limitChanged(neighbourhood.site, nowNanos);
+    }
+
+    /** A transfer on this node needs a slot. */
+    void request(TransferId id, SiteSlot.Request request, long nowNanos) {
+        if (limitBitsPerSecond == 0) {
+            return;
+        }
+        long number = ++lastNumber;
+        if (rootSilent && !roster.isWhole()) {
+            bookHere(id, request, nowNanos);
+            if (nowNanos < retryNanos) {
+                return;
+            }
+            retryNanos = nowNanos + TIMEOUT_NANOS;
+        } else {
+            pending.put(number, new Pending(id, request, nowNanos + TIMEOUT_NANOS));
+        }
+        wanted(
+                new TransferMessage.SlotWanted(
+                        neighbourhood.self, number, neighbourhood.site, limitBitsPerSecond, limitChanged, request),
+                nowNanos);
+        limitChanged = false;
+    }
+
+    private void bookHere(TransferId id, SiteSlot.Request request, long nowNanos) {
+        fallback.book(
+                        neighbourhood.site,
+                        request,
+                        Math.max(1, limitBitsPerSecond / FALLBACK_DIVISOR),
+                        nowNanos,
+                        nowNanos)
+                .ifPresent(slot -> effects.accept(new CoordinatorEffect.SlotGranted(id, request.inbound(), slot)));
+    }
+
+    /** A request of this node or of its subtree. */
+    void wanted(TransferMessage.SlotWanted message, long nowNanos) {
+        if (!roster.isWhole()) {
+            neighbourhood.tellParent(message);
+            return;
+        }
+        if (message.limitChanged()) {
+            shared.limitChanged(message.site(), nowNanos);
+        }
+        shared.book(message.site(), message.request(), message.limitBitsPerSecond(), handoverEndsNanos, nowNanos)
+                .ifPresent(slot -> granted(new TransferMessage.SlotGranted(message.member(), message.number(), slot)));
+    }
+
+    /** The root's response, for this node or its subtree. */
+    void granted(TransferMessage.SlotGranted message) {
+        if (!message.member().equals(neighbourhood.self)) {
+            group.childTowards(message.member())
+                    .filter(child -> neighbourhood.role(child) == LinkRole.CHILD)
+                    .ifPresent(child -> neighbourhood.tell(child, message));
+            return;
+        }
+        rootSilent = false;
+        Pending request = pending.remove(message.number());
+        if (request != null) {
+            effects.accept(new CoordinatorEffect.SlotGranted(
+                    request.id(), request.request().inbound(), message.slot()));
+        }
+    }
+
+    /** Expires requests. */
+    void update(long nowNanos) {
+        if (hadParent) {
+            handoverEndsNanos = nowNanos + HANDOVER_NANOS;
+        }
+        hadParent = neighbourhood.hasParent();
+        if (nextWakeNanos() <= nowNanos) {
+            rootSilent = true;
+            List<Pending> unanswered = List.copyOf(pending.values());
+            pending.clear();
+            unanswered.forEach(request -> request(request.id(), request.request(), nowNanos));
+        }
+    }
+
+    /** When the oldest request expires, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        return pending.isEmpty()
+                ? TreeProtocol.NEVER
+                : pending.values().iterator().next().deadlineNanos();
+    }
+}

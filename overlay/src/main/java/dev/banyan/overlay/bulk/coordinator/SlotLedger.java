@@ -1,0 +1,58 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
+import dev.banyan.tree.protocol.Site;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Books consecutive {@link SiteSlot}s on the link of each site, in each direction. It keeps only the time until which a link is booked (the generic
+ * cell rate algorithm), so a member that fails leaves nothing to clean up.
+ */
+final class SlotLedger {
+    /** A slot grows beyond its least size only to book the link this far ahead, so it shrinks when many are waiting. */
+    private static final long HORIZON_NANOS = 500_000_000;
+
+    private static final int LINKS_MAX = 16_384;
+    private static final double NANOS_PER_BYTE_AT_1_BPS = 8e9;
+
+    private record Link(String site, boolean inbound) {}
+
+    private final Map<Link, Long> bookedUntilNanos = new LinkedHashMap<>();
+
+    /**
+     * Books the next free slot.
+     *
+     * @param earliestNanos no slot begins before
+     * @return empty if {@value #LINKS_MAX} other links are busy
+     */
+    Optional<SiteSlot> book(
+            Site site, SiteSlot.Request request, long bitsPerSecond, long earliestNanos, long nowNanos) {
+        Link link = new Link(site.path(), request.inbound());
+        if (bookedUntilNanos.size() >= LINKS_MAX) {
+            bookedUntilNanos.values().removeIf(until -> until <= nowNanos);
+            if (bookedUntilNanos.size() >= LINKS_MAX && !bookedUntilNanos.containsKey(link)) {
+                return Optional.empty();
+            }
+        }
+        long freeNanos = Math.max(Math.max(earliestNanos, nowNanos), bookedUntilNanos.getOrDefault(link, nowNanos));
+        long delayNanos = Math.min(SiteSlot.NANOS_MAX, freeNanos - nowNanos);
+        double nanosPerByte = NANOS_PER_BYTE_AT_1_BPS / bitsPerSecond;
+        long fitting = (long) ((HORIZON_NANOS - delayNanos) / nanosPerByte);
+        long bytes = fitting >= request.mostBytes()
+                ? request.mostBytes()
+                : Math.max(1, fitting / request.leastBytes()) * request.leastBytes();
+        long durationNanos = Math.min(SiteSlot.NANOS_MAX, (long) Math.ceil(bytes * nanosPerByte));
+        bookedUntilNanos.put(link, nowNanos + delayNanos + durationNanos);
+        return Optional.of(new SiteSlot(delayNanos, durationNanos, bytes));
+    }
+
+    /** Cancels the site's bookings beyond the horizon. Those of a low limit would otherwise block a higher one for minutes. */
+    void limitChanged(Site site, long nowNanos) {
+        for (boolean inbound : new boolean[] {false, true}) {
+            bookedUntilNanos.computeIfPresent(
+                    new Link(site.path(), inbound), (link, until) -> Math.min(until, nowNanos + HORIZON_NANOS));
+        }
+    }
+}

@@ -1,0 +1,40 @@
+package dev.banyan.overlay.bulk.transfer;
+
+/**
+ * A period in which one transfer on one node may use the cross-site limit of its site, in one direction.
+ *
+ * @param delayNanos the time until it begins
+ * @param bytes the payload that it permits, as compressed
+ */
+public record SiteSlot(long delayNanos, long durationNanos, long bytes) {
+    /** The longest delay and duration: one day. */
+    public static final long NANOS_MAX = 86_400_000_000_000L;
+
+    /** The largest slot, which is the largest window. */
+    public static final long BYTES_MAX = TransferSettings.WINDOW_BYTES_MAX;
+
+    /** Slots come from the wire: invalid values throw {@link IllegalArgumentException}. */
+    public SiteSlot {
+        if (Math.min(delayNanos, durationNanos) < 0 || Math.max(delayNanos, durationNanos) > NANOS_MAX) {
+            throw new IllegalArgumentException("a slot of " + durationNanos + " ns in " + delayNanos + " ns is invalid");
+        }
+        if (bytes < 1 || bytes > BYTES_MAX) {
+            throw new IllegalArgumentException("a slot must have 1.." + BYTES_MAX + " bytes, was " + bytes);
+        }
+    }
+
+    /**
+     * A request for a slot.
+     *
+     * @param inbound whether the data enters the site
+     * @param leastBytes the size of the slot if others are waiting; a larger one is a multiple of it, or has {@code mostBytes}
+     */
+    public record Request(boolean inbound, long leastBytes, long mostBytes) {
+        public Request {
+            if (leastBytes < 1 || leastBytes > mostBytes || mostBytes > BYTES_MAX) {
+                throw new IllegalArgumentException(
+                        "a request for " + leastBytes + " to " + mostBytes + " bytes is invalid");
+            }
+        }
+    }
+}
