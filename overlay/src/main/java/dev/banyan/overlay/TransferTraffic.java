@@ -3,10 +3,11 @@ package dev.banyan.overlay;
 import java.util.List;
 
 /**
- * The links over which the content of a transfer has flowed, as reported by the members that received it.
+ * The links over which the content of a transfer has flowed, as reported by the members that received it. For a recipient that has failed,
+ * restarted or not responded, the senders report the links between sites.
  *
  * @param links sorted by recipient, then by sender
- * @param unreported the members that did not report, because they did not respond or run an earlier release; their links are missing
+ * @param unreported the members that did not report, because they did not respond or run an earlier release; the links to them from their own site are missing
  */
 public record TransferTraffic(List<Link> links, List<String> unreported) {
     public TransferTraffic {

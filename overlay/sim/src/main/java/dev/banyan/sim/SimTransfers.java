@@ -243,7 +243,7 @@ public final class SimTransfers implements SimTransfer.Listener {
 
     @Override
     public boolean isInOtherSite(TransferHeader header, NodeId peer) {
-        return group.isInOtherSite(header.id(), peer);
+        return group.otherSiteOf(header.id(), peer).isPresent();
     }
 
     @Override
@@ -360,11 +360,15 @@ public final class SimTransfers implements SimTransfer.Listener {
     }
 
     void crossSiteLimited(CoordinatorEffect.CrossSiteLimited effect) {
-        later(effect.id(), transfer -> transfer.tell((core, now) -> core.crossSiteLimited(now, effect.bitsPerSecond())));
+        later(
+                effect.id(),
+                transfer -> transfer.tell((core, now) -> core.crossSiteLimited(now, effect.bitsPerSecond())));
     }
 
     void slotGranted(CoordinatorEffect.SlotGranted effect) {
-        later(effect.id(), transfer -> transfer.tell((core, now) -> core.slotGranted(now, effect.inbound(), effect.slot())));
+        later(
+                effect.id(),
+                transfer -> transfer.tell((core, now) -> core.slotGranted(now, effect.inbound(), effect.slot())));
     }
 
     void end(CoordinatorEffect.End effect) {

@@ -8,6 +8,7 @@ import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
@@ -23,6 +24,14 @@ import org.jspecify.annotations.Nullable;
  * an effect.
  */
 final class BulkLinkPort implements LinkListener {
+    /**
+     * The properties of a link to another site.
+     *
+     * @param site the peer's
+     * @param limit spreads this node's chunks over their slots, and limits the sum of its groups
+     */
+    record Remote(Site site, Pacer limit) {}
+
     /** What a control frame that waits is counted as; about the memory it takes. */
     private static final int CONTROL_COST_BYTES = 256;
 
@@ -32,22 +41,22 @@ final class BulkLinkPort implements LinkListener {
     private final NodeId peer;
     private final LinkRole role;
     private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
-    private final Optional<Pacer> crossSiteLimit;
+    private final Optional<Remote> remote;
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
     private long inboxBytes;
     private int number = -1;
     private @Nullable Link link;
 
-    /** @param crossSiteLimit present if the peer is in another site */
-    BulkLinkPort(TransferRunner runner, NodeId peer, LinkRole role, Optional<Pacer> crossSiteLimit) {
-        this.crossSiteLimit = crossSiteLimit;
+    /** @param remote present if the peer is in another site */
+    BulkLinkPort(TransferRunner runner, NodeId peer, LinkRole role, Optional<Remote> remote) {
+        this.remote = remote;
         this.runner = runner;
         this.peer = peer;
         this.role = role;
         this.compression = runner.newHandshake();
-        this.pacers =
-                Stream.concat(runner.pacers().stream(), crossSiteLimit.stream()).toList();
+        this.pacers = Stream.concat(runner.pacers().stream(), remote.map(Remote::limit).stream())
+                .toList();
     }
 
     /** That of the transfer: what comes in and what goes out wake no second thread. */
@@ -164,7 +173,12 @@ final class BulkLinkPort implements LinkListener {
 
     /** Whether the peer is in another site. */
     boolean isRemote() {
-        return crossSiteLimit.isPresent();
+        return remote.isPresent();
+    }
+
+    /** The peer's site, if it is another one. */
+    Optional<Site> otherSite() {
+        return remote.map(Remote::site);
     }
 
     CompressionHandshake compression() {

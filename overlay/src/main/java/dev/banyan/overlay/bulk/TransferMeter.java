@@ -13,6 +13,7 @@ final class TransferMeter {
 
     private final Map<NodeId, Long> sentBytesPerPeer = new TreeMap<>();
     private final Map<NodeId, Inflow> inflows = new TreeMap<>();
+    private final Map<NodeId, TransferSnapshot.Exported> exportedPerPeer = new TreeMap<>();
     private final Rate verifiedRate = new Rate();
     private final Rate sentRate = new Rate();
     private final TransferSavings savings;
@@ -62,6 +63,9 @@ final class TransferMeter {
         sentBytes += bytes;
         sentBytesPerPeer.merge(port.peer(), (long) bytes, Long::sum);
         crossSiteSentBytes += port.isRemote() ? wireBytes : 0;
+        port.otherSite()
+                .ifPresent(site -> exportedPerPeer.merge(
+                        port.peer(), new TransferSnapshot.Exported(wireBytes, site), TransferSnapshot.Exported::plus));
     }
 
     void received(BulkLinkPort port, int wireBytes) {
@@ -103,6 +107,7 @@ final class TransferMeter {
                 hotBytes,
                 Duration.ofNanos(longestGapNanos),
                 receivedPerPeer,
+                exportedPerPeer,
                 crossSiteSentBytes,
                 crossSiteReceivedBytes,
                 savings.snapshot());

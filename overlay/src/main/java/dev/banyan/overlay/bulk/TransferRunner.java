@@ -22,6 +22,7 @@ import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.channel.EventLoop;
@@ -317,8 +318,8 @@ public final class TransferRunner {
     }
 
     /** As {@link #linkListener}, for a peer in another site. The link also obeys the given limit. */
-    public LinkListener crossSiteListener(NodeId peer, LinkRole role, Pacer limit) {
-        return new BulkLinkPort(this, peer, role, Optional.of(limit));
+    public LinkListener crossSiteListener(NodeId peer, LinkRole role, Site site, Pacer limit) {
+        return new BulkLinkPort(this, peer, role, Optional.of(new BulkLinkPort.Remote(site, limit)));
     }
 
     /**

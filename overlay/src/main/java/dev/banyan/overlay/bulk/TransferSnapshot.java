@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.SavedBytes;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.TreeMap;
  * @param hotBytes memory that holds recent chunks
  * @param longestGap longest time between two successive verified chunks so far
  * @param receivedPerPeer payload of all chunks received, as compressed, by peer; duplicates included
+ * @param exportedPerPeer payload sent to the peers in other sites, as compressed
  * @param crossSiteSentBytes the part of the sent payload that went to other sites, as compressed
  * @param crossSiteReceivedBytes the part of the received payload that came from other sites, as compressed
  * @param saved what this node did not have to receive
@@ -50,12 +52,21 @@ public record TransferSnapshot(
         long hotBytes,
         Duration longestGap,
         Map<NodeId, Received> receivedPerPeer,
+        Map<NodeId, Exported> exportedPerPeer,
         long crossSiteSentBytes,
         long crossSiteReceivedBytes,
         SavedBytes saved) {
     public TransferSnapshot {
         receivedPerPeer = Collections.unmodifiableMap(new TreeMap<>(receivedPerPeer));
+        exportedPerPeer = Collections.unmodifiableMap(new TreeMap<>(exportedPerPeer));
         sentBytesPerPeer = Collections.unmodifiableMap(new TreeMap<>(sentBytesPerPeer));
+    }
+
+    /** The payload for one peer in another site. */
+    public record Exported(long bytes, Site site) {
+        Exported plus(Exported later) {
+            return new Exported(bytes + later.bytes, later.site);
+        }
     }
 
     /**

@@ -161,7 +161,10 @@ public final class GroupMember implements Group {
         this.surveys = new Surveys(state.questions(), members, this::session);
         this.sites = new MemberSites(state.tables(), settings.siteLabel());
         this.traffic = new Lazy<>(() -> new TrafficSurvey(
-                state.questions(), history.get(), () -> members.all().size()));
+                state.questions(),
+                history.get(),
+                () -> members.all().size(),
+                () -> host.self().incarnation()));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
         this.deployments = new Lazy<>(this::startDeployments);
@@ -596,7 +599,12 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<TransferTraffic> traffic(String transferId) {
-        return Callbacks.handOver(traffic.get().ask(transferId));
+        return Callbacks.handOver(traffic.get().ask(transferId, sites()).thenApply(SurveyedTraffic::traffic));
+    }
+
+    /** As {@link #traffic}, with the sites of the recipients. */
+    public CompletionStage<SurveyedTraffic> surveyTraffic(String transferId) {
+        return Callbacks.handOver(traffic.get().ask(transferId, sites()));
     }
 
     @Override

@@ -9,6 +9,7 @@ import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.transfers.TransferHistory;
+import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -16,15 +17,20 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Asks all members from whom they have received the content of a transfer, and responds to such queries. Any thread. */
+/**
+ * Asks all members from whom they have received the content of a transfer, and responds to such queries. Members also report what they have sent to
+ * other sites, which stands in for the report of a recipient that has failed or restarted. Any thread.
+ */
 final class TrafficSurvey {
     static final String TOPIC = QueryService.RESERVED + "transfer-links";
     private static final Duration TIMEOUT_MIN = Duration.ofSeconds(2);
@@ -34,40 +40,57 @@ final class TrafficSurvey {
 
     private static final Duration TIME_PER_MEMBER = Duration.ofMillis(8);
 
-    /** A response lists this many senders, those with most bytes. */
-    private static final int SENDERS_MAX = 64;
+    /** A response lists this many senders and this many recipients, those with most bytes. */
+    private static final int PEERS_MAX = 64;
 
     /** A line of a response: the bytes, the sender, and whether that was in another site. */
     private static final Pattern LINE = Pattern.compile("(\\d{1,15}) (\\S+) (true|false).*");
 
+    /** A line that earlier releases ignore: the bytes, and the name, incarnation and site of a recipient in another site. */
+    private static final Pattern SENT = Pattern.compile("sent (\\d{1,15}) (\\S+) (\\S+) (.*)");
+
+    /** Begins the first line of a response, except that of an earlier release. */
+    private static final String INCARNATION = "incarnation ";
+
     private final Questions<String, String> questions;
     private final IntSupplier members;
 
-    TrafficSurvey(QueryService queries, TransferHistory history, IntSupplier members) {
+    TrafficSurvey(QueryService queries, TransferHistory history, IntSupplier members, LongSupplier incarnation) {
         this.questions = queries.reserved(TOPIC, TopicCodec.text(), TopicCodec.text());
         this.members = members;
         questions.answerLater(id -> CompletableFuture.completedStage(id)
                 .thenApply(TransferId::parse)
-                .thenApply(history::receivedByPeer)
-                .thenApply(TrafficSurvey::encode));
+                .thenApply(parsed -> encode(
+                        incarnation.getAsLong(), history.receivedByPeer(parsed), history.exportedByPeer(parsed))));
     }
 
-    private static String encode(SortedMap<String, TransferSnapshot.Received> received) {
-        return received.entrySet().stream()
+    static String encode(
+            long incarnation,
+            Map<String, TransferSnapshot.Received> received,
+            Map<NodeId, TransferSnapshot.Exported> exported) {
+        Stream<String> senders = received.entrySet().stream()
                 .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(TransferSnapshot.Received::bytes)
                         .reversed()))
-                .limit(SENDERS_MAX)
+                .limit(PEERS_MAX)
                 .map(sender -> sender.getValue().bytes() + " " + sender.getKey() + " "
-                        + sender.getValue().crossSite())
+                        + sender.getValue().crossSite());
+        Stream<String> recipients = exported.entrySet().stream()
+                .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(TransferSnapshot.Exported::bytes)
+                        .reversed()))
+                .limit(PEERS_MAX)
+                .map(peer -> "sent " + peer.getValue().bytes() + " "
+                        + peer.getKey().name() + " " + peer.getKey().incarnation() + " "
+                        + peer.getValue().site().path());
+        return Stream.concat(Stream.of(INCARNATION + incarnation), Stream.concat(senders, recipients))
                 .collect(Collectors.joining("\n"));
     }
 
     /** See {@link dev.banyan.overlay.Group#traffic}. */
-    CompletionStage<TransferTraffic> ask(String transferId) {
+    CompletionStage<SurveyedTraffic> ask(String transferId, SortedMap<String, String> liveSites) {
         TransferId id = parse(transferId);
         Duration bySize = TIME_PER_MEMBER.multipliedBy(members.getAsInt());
         Duration timeout = Collections.min(List.of(TIMEOUT_MAX, Collections.max(List.of(TIMEOUT_MIN, bySize))));
-        return questions.ask(id.toString(), timeout).thenApply(TrafficSurvey::traffic);
+        return questions.ask(id.toString(), timeout).thenApply(answers -> traffic(answers, liveSites));
     }
 
     /** Parses an ID that an application has given. */
@@ -79,22 +102,44 @@ final class TrafficSurvey {
         }
     }
 
-    private static TransferTraffic traffic(GatheredAnswers<String> answers) {
-        List<TransferTraffic.Link> links = new ArrayList<>();
-        answers.byMember()
-                .forEach((to, response) -> response.lines()
-                        .map(LINE::matcher)
-                        .filter(Matcher::matches)
-                        .forEach(line -> links.add(new TransferTraffic.Link(
-                                line.group(2),
-                                to,
+    static SurveyedTraffic traffic(GatheredAnswers<String> answers, SortedMap<String, String> liveSites) {
+        SortedMap<TransferTraffic.Link, Long> bytes = new TreeMap<>(Comparator.comparing(TransferTraffic.Link::to)
+                .thenComparing(TransferTraffic.Link::from)
+                .thenComparing(TransferTraffic.Link::crossesSites));
+        SortedMap<String, String> sites = new TreeMap<>(liveSites);
+        answers.byMember().forEach((member, response) -> {
+            lines(response, LINE)
+                    .forEach(line -> bytes.merge(
+                            new TransferTraffic.Link(line.group(2), member, 0, Boolean.parseBoolean(line.group(3))),
+                            Long.parseLong(line.group(1)),
+                            Long::sum));
+            lines(response, SENT)
+                    .filter(line -> !hasResponded(answers, line.group(2), line.group(3)))
+                    .forEach(line -> {
+                        bytes.merge(
+                                new TransferTraffic.Link(member, line.group(2), 0, true),
                                 Long.parseLong(line.group(1)),
-                                Boolean.parseBoolean(line.group(3))))));
-        links.sort(Comparator.comparing(TransferTraffic.Link::to).thenComparing(TransferTraffic.Link::from));
-        return new TransferTraffic(
-                links,
-                Stream.concat(answers.silent().stream(), answers.without().stream())
-                        .sorted()
-                        .toList());
+                                Long::sum);
+                        sites.putIfAbsent(line.group(2), line.group(4));
+                    });
+        });
+        List<TransferTraffic.Link> links = new ArrayList<>();
+        bytes.forEach(
+                (link, sum) -> links.add(new TransferTraffic.Link(link.from(), link.to(), sum, link.crossesSites())));
+        List<String> unreported = Stream.concat(answers.silent().stream(), answers.without().stream())
+                .sorted()
+                .toList();
+        return new SurveyedTraffic(new TransferTraffic(links, unreported), sites);
+    }
+
+    private static Stream<Matcher> lines(String response, Pattern pattern) {
+        return response.lines().map(pattern::matcher).filter(Matcher::matches);
+    }
+
+    private static boolean hasResponded(GatheredAnswers<String> answers, String member, String incarnation) {
+        String response = answers.byMember().get(member);
+        return response != null
+                && (!response.startsWith(INCARNATION)
+                        || response.lines().limit(1).anyMatch((INCARNATION + incarnation)::equals));
     }
 }

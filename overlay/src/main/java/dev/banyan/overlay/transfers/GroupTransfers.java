@@ -176,9 +176,11 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     }
 
     private LinkListener linkListener(Run run, NodeId peer, LinkRole role) {
-        return group.core().isInOtherSite(run.runner().header().id(), peer)
-                ? run.runner().crossSiteListener(peer, role, wiring.factory().crossSiteLimit())
-                : run.runner().linkListener(peer, role);
+        return group.core()
+                .otherSiteOf(run.runner().header().id(), peer)
+                .map(site -> run.runner()
+                        .crossSiteListener(peer, role, site, wiring.factory().crossSiteLimit()))
+                .orElseGet(() -> run.runner().linkListener(peer, role));
     }
 
     private static void refuse(OfferedLink offered, String why) {

@@ -148,6 +148,14 @@ public final class TransferHistory {
         return received;
     }
 
+    /** The payload of a transfer that this node has sent to members in other sites; empty if the transfer is not listed here. */
+    public synchronized Map<NodeId, TransferSnapshot.Exported> exportedByPeer(TransferId id) {
+        return Optional.ofNullable(entries.get(id))
+                .flatMap(TransferEntry::snapshot)
+                .map(TransferSnapshot::exportedPerPeer)
+                .orElse(Map.of());
+    }
+
     /** See {@link dev.banyan.overlay.Group#savings}. */
     public synchronized Optional<Savings> savings(TransferId id) {
         return Optional.ofNullable(entries.get(id)).map(TransferEntry::savings);

@@ -68,6 +68,7 @@ class TransferHistoryTest {
                 0,
                 Duration.ZERO,
                 Map.of(),
+                Map.of(),
                 0,
                 0,
                 SavedBytes.NONE);

@@ -256,7 +256,7 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<TransferLinks> links(String id) {
-        return group.traffic(id).thenApply(traffic -> TransferLinks.of(traffic, group.sites()));
+        return group.surveyTraffic(id).thenApply(survey -> TransferLinks.of(survey.traffic(), survey.sites()));
     }
 
     @Override

@@ -192,14 +192,13 @@ public final class GroupCore {
         return header.isPlanned() ? Optional.of(LinkRole.CHILD) : Optional.empty();
     }
 
-    /** Whether a peer of a transfer is known to be in another site. */
-    public boolean isInOtherSite(TransferId id, NodeId peer) {
+    /** The site of a peer of a transfer, if it is known to be another one than this node's. */
+    public Optional<Site> otherSiteOf(TransferId id, NodeId peer) {
         return directory
                 .peer(id, peer)
                 .flatMap(Routing.Peer::site)
                 .or(() -> view.siteOf(peer))
-                .filter(site -> !site.equals(attachment.site()))
-                .isPresent();
+                .filter(site -> !site.equals(attachment.site()));
     }
 
     private final class View implements GroupView {
