@@ -1,5 +1,6 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
@@ -13,6 +14,7 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -20,11 +22,11 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
-import java.util.TreeMap;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -242,17 +244,17 @@ final class SubmittedTransfers {
                 transfer.savings());
     }
 
-    /** A dry run estimates for each other site what the member there needs that lacks most. */
     private @Nullable CrossSite crossSite(SendReport.@Nullable DryRun dryRun) {
         Map<String, String> sites = group.sites();
         CrossSite unmeasured = CrossSite.ifSeveral(sites);
         if (unmeasured == null || dryRun == null) {
             return unmeasured;
         }
-        SortedMap<String, Long> bySite = new TreeMap<>();
-        dryRun.lacking().forEach(lack -> bySite.merge(sites.getOrDefault(lack.member(), ""), lack.bytes(), Math::max));
-        bySite.remove(sites.getOrDefault(nodeName, ""));
-        return CrossSite.of(bySite, dryRun.older().size());
+        Set<String> dialOut = group.members().stream()
+                .filter(member -> member.address().equals(NodeId.OUTBOUND))
+                .map(MemberInfo::name)
+                .collect(Collectors.toSet());
+        return CrossSite.estimate(dryRun, nodeName, sites, dialOut);
     }
 
     private SendReport.DryRun dryRun(TransferResult result, SendOptions options) {

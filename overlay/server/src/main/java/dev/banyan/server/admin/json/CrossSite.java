@@ -2,8 +2,11 @@ package dev.banyan.server.admin.json;
 
 import java.util.Collections;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -11,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes the total; null until the members have been asked
  * @param bySite the bytes that entered each site, by its name; an empty name stands for the members without a site
- * @param unreported the number of members whose share is missing
+ * @param unreported the number of members that did not report, whose share may be missing
  */
 public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, int unreported) {
     /** The group has several sites, and the members have not been asked. */
@@ -24,6 +27,33 @@ public record CrossSite(@Nullable Long bytes, SortedMap<String, Long> bySite, in
     /** Returns {@link #UNMEASURED} if the members are in several sites, and otherwise null. */
     public static @Nullable CrossSite ifSeveral(Map<String, String> sites) {
         return sites.values().stream().distinct().limit(2).count() > 1 ? UNMEASURED : null;
+    }
+
+    /**
+     * Estimates the traffic from a dry run. A site receives what its neediest recipient lacks. If all its participants only dial out, they cannot
+     * relay to each other, and each receives its own copy.
+     *
+     * @param sites by member name
+     * @param dialOut the names of the members that only dial out
+     */
+    public static CrossSite estimate(
+            SendReport.DryRun dryRun, String source, Map<String, String> sites, Set<String> dialOut) {
+        Set<String> relaying = Stream.concat(
+                        Stream.concat(Stream.of(source), dryRun.older().stream()),
+                        dryRun.lacking().stream().map(SendReport.Shortfall::member))
+                .filter(member -> !dialOut.contains(member))
+                .map(member -> sites.getOrDefault(member, ""))
+                .collect(Collectors.toSet());
+        SortedMap<String, Long> bySite = new TreeMap<>();
+        for (SendReport.Shortfall lack : dryRun.lacking()) {
+            String site = sites.getOrDefault(lack.member(), "");
+            if (!relaying.contains(site)) {
+                bySite.merge(site, lack.bytes(), Long::sum);
+            } else if (!site.equals(sites.getOrDefault(source, ""))) {
+                bySite.merge(site, lack.bytes(), Math::max);
+            }
+        }
+        return of(bySite, dryRun.older().size());
     }
 
     public static CrossSite of(SortedMap<String, Long> bySite, int unreported) {
