@@ -218,6 +218,35 @@ class SiteSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void branchesThatReachOnlyTheHeadOfficeWaitForOneDialAndThenForNone(long seed) {
+        for (int source : List.of(0, 2)) {
+            SitedGroup sited = new SitedGroup(seed, 4 + Math.floorMod(seed, 3), 1, 30);
+            List<String> branches = sited.sites.names().stream().skip(1).toList();
+            sited.group.useEdgeNodes(List.of(0));
+            IntStream.range(0, sited.members).forEach(member -> sited.group.join(member, 0));
+            for (int i = 0; i < branches.size(); i++) {
+                for (String other : branches.subList(0, i)) {
+                    sited.simulation.partition(sited.sites.membersOf(branches.get(i)), sited.sites.membersOf(other));
+                }
+            }
+            sited.simulation.runFor(Duration.ofSeconds(30));
+
+            for (int secondsMax : List.of(10, 3)) {
+                sited.sites.resetCounts();
+                long began = sited.simulation.nowNanos();
+                assertThat(sited.awaitOutcome(source, sited.send(source, FILE / 4))
+                                .verifiedCount())
+                        .isEqualTo(29);
+                assertThat(Duration.ofNanos(sited.simulation.nowNanos() - began))
+                        .as(sited.rerun())
+                        .isLessThan(Duration.ofSeconds(secondsMax));
+                sited.assertCopies(source, FILE / 4, 1.1, 0);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     void requestsThatTrickleInShareOneDownloadAndOneCopyPerSite(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, seed % 2 == 0 ? 24 : 60).formed();
         sited.group.want(0, "key");

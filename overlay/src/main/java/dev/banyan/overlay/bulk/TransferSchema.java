@@ -34,6 +34,7 @@ public final class TransferSchema {
                     new Kind(TransferMessage.CachesSearched.class, "T.CachesSearched"),
                     new Kind(TransferMessage.SlotWanted.class, "T.SlotWanted"),
                     new Kind(TransferMessage.SlotGranted.class, "T.SlotGranted"),
+                    new Kind(TransferMessage.Reachability.class, "T.Reachability"),
                     new Kind(MemberState.Waiting.class, "M.Waiting"),
                     new Kind(MemberState.Receiving.class, "M.Receiving"),
                     new Kind(MemberState.Verified.class, "M.Verified"),

@@ -106,6 +106,7 @@ final class TreeFrames {
                 || message instanceof TransferMessage.RecipientsNamed
                 || message instanceof TransferMessage.Progress
                 || message instanceof TransferMessage.SlotWanted
+                || message instanceof TransferMessage.Reachability
                 || message instanceof TransferMessage.Signed;
         if (isLater && version < WireVersions.EDGES) {
             return Optional.empty();

@@ -3,7 +3,7 @@ package dev.banyan.overlay.bulk.coordinator;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
 
-/** What members can receive and send, told up the group's tree to its root, whose plans go by it, while there are transfers. */
+/** What members can receive, send and reach, told up the group's tree to its root, whose plans go by it, while there are transfers. */
 final class AccessReports {
     /** A smaller change makes no other plan. */
     private static final double CHANGE_SHARE = 0.1;
@@ -74,6 +74,13 @@ final class AccessReports {
         if (!silent && !transfers.view().isEmpty()) {
             told = best;
             tell(neighbourhood.self, best, nowNanos);
+        }
+    }
+
+    /** Passes a report toward the root. If it is lost, the next failed dial repeats it. */
+    void tell(TransferMessage.Reachability report) {
+        if (!roster.told(report)) {
+            neighbourhood.tellParent(report);
         }
     }
 

@@ -18,7 +18,9 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,7 @@ final class MemberTracker {
     private final KnownTransfers transfers;
     private final DisconnectedMembers lost;
     private final JoiningMembers arrivals;
+    private final SpokeSites spokes = new SpokeSites();
     private final IncrementalWork work = new IncrementalWork();
     private long nowNanos;
     /** Not null at the root; this node included. Changes by {@link #work} alone, but for what is known of a member. */
@@ -362,6 +365,7 @@ final class MemberTracker {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             NodeId source = transfer.header.source();
+            spokes.expire(nowNanos);
             // The recipients of a download register themselves, so it needs no pass over the roster.
             NavigableMap<NodeId, RosterMember> candidates =
                     transfer.header.kind().distribution().namesRecipients()
@@ -375,6 +379,23 @@ final class MemberTracker {
                 cover(transfer, all);
             });
         }
+    }
+
+    /** The sites that should not relay to other sites. */
+    SortedSet<Site> spokes() {
+        return members == null ? new TreeSet<>() : spokes.among(members);
+    }
+
+    /** Records the outcome of a dial between sites, and returns whether this node is the root. */
+    boolean told(TransferMessage.Reachability report) {
+        if (members != null && members.containsKey(report.member())) {
+            spokes.reported(report, nowNanos);
+            for (TransferRecord transfer : transfers.all()) {
+                transfer.schedule.rosterChanged();
+                transfer.markDirty();
+            }
+        }
+        return members != null;
     }
 
     /** A member has told what it can receive and send. @return whether this node is the one to know: the root */

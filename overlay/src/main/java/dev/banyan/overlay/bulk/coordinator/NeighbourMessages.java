@@ -289,6 +289,13 @@ final class NeighbourMessages {
             }
         }
 
+        @Override
+        public void reachability(TransferMessage.Reachability message) {
+            if (role == LinkRole.CHILD) {
+                access.tell(message);
+            }
+        }
+
         /**
          * Whether it is not over: this node is the source, or has another way to one that only seems gone. A spared transfer can also be ended
          * by a member of an earlier release.

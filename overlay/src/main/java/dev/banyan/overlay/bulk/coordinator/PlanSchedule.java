@@ -5,8 +5,10 @@ import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.SortedMap;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +61,11 @@ final class PlanSchedule {
 
     void ratesChanged() {
         ratesChanged = true;
+    }
+
+    /** See {@link StripePlanner#spokes}. Call only right before {@link #begin}, when no job uses the planner. */
+    void spokes(SortedSet<Site> sites) {
+        planner.spokes(sites);
     }
 
     /** When {@link #begin} is due, or {@link TreeProtocol#NEVER}. */

@@ -72,13 +72,14 @@ public final class TransferCoordinator {
         this.roster = new MemberTracker(self, settings, transfers, group);
         this.access = new AccessReports(neighbourhood, transfers, roster);
         this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
-        this.upstreams = new Upstreams(neighbourhood, lifecycle, effects::add);
+        this.upstreams = new Upstreams(neighbourhood, lifecycle, access, effects::add);
         RouteDistribution routes = new RouteDistribution(neighbourhood, settings, group, roster, upstreams);
         this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
         this.leases = new FetchLeases(neighbourhood, settings, transfers, lifecycle, planning, roster, effects::add);
         this.slots = new SiteSlots(neighbourhood, roster, group, effects::add);
-        this.messages = new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases, slots);
+        this.messages =
+                new NeighbourMessages(neighbourhood, transfers, lifecycle, planning, routes, access, leases, slots);
     }
 
     // ---- what it is told: each returns what the shell must do, in order; times are monotonic and never decrease

@@ -350,7 +350,14 @@ public sealed interface TransferMessage {
      *
      * @param limitChanged whether the member's previous request had another limit
      */
-    record SlotWanted(NodeId member, long number, Site site, long limitBitsPerSecond, boolean limitChanged, SiteSlot.Request request) implements TransferMessage {
+    record SlotWanted(
+            NodeId member,
+            long number,
+            Site site,
+            long limitBitsPerSecond,
+            boolean limitChanged,
+            SiteSlot.Request request)
+            implements TransferMessage {
         public SlotWanted {
             if (limitBitsPerSecond < 1) {
                 throw new IllegalArgumentException("the cross-site limit must be positive, was " + limitBitsPerSecond);
@@ -368,6 +375,14 @@ public sealed interface TransferMessage {
         @Override
         public void accept(Visitor visitor) {
             visitor.slotGranted(this);
+        }
+    }
+
+    /** A member could not dial a planned peer in another site, or has reached it after all: goes up to the root. Earlier releases drop it. */
+    record Reachability(NodeId member, NodeId peer, boolean reachable) implements TransferMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.reachability(this);
         }
     }
 
@@ -416,5 +431,7 @@ public sealed interface TransferMessage {
         void slotWanted(SlotWanted message);
 
         void slotGranted(SlotGranted message);
+
+        void reachability(Reachability message);
     }
 }

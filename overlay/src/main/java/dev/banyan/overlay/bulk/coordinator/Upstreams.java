@@ -12,11 +12,17 @@ import java.util.function.Consumer;
 final class Upstreams {
     private final Neighbourhood neighbourhood;
     private final Lifecycle lifecycle;
+    private final AccessReports access;
     private final Consumer<CoordinatorEffect> effects;
 
-    Upstreams(Neighbourhood neighbourhood, Lifecycle lifecycle, Consumer<CoordinatorEffect> effects) {
+    Upstreams(
+            Neighbourhood neighbourhood,
+            Lifecycle lifecycle,
+            AccessReports access,
+            Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.lifecycle = lifecycle;
+        this.access = access;
         this.effects = effects;
     }
 
@@ -44,6 +50,9 @@ final class Upstreams {
 
     /** A bulk link has opened, so a lost peer may be back. */
     void reached(TransferRecord transfer, NodeId peer, long nowNanos) {
+        if (transfer.lostUpstreams.contains(peer)) {
+            reportFirstDial(transfer, peer, true);
+        }
         if (transfer.routing == null || transfer.routing.peer(peer).isPresent()) {
             transfer.reachedPeers.add(peer);
         }
@@ -58,7 +67,16 @@ final class Upstreams {
                 ? transfer.plannedParents.containsKey(peer)
                 : transfer.upstreams.contains(Optional.of(peer));
         if (planned && transfer.lostUpstreams.add(peer)) {
+            reportFirstDial(transfer, peer, false);
             aimAnew(transfer, nowNanos);
+        }
+    }
+
+    /** Tells the root about a peer in another site to which the transfer has had no link yet, so that it can plan around it. */
+    private void reportFirstDial(TransferRecord transfer, NodeId peer, boolean reachable) {
+        Routing routing = transfer.routing;
+        if (routing != null && !transfer.reachedPeers.contains(peer) && isInOtherSite(routing, peer)) {
+            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, reachable));
         }
     }
 

@@ -37,6 +37,9 @@ final class SitePlanner {
         final StripeTrees<String> partTrees = new StripeTrees<>(stripes);
         final StripeTrees<NodeId> memberTrees = new StripeTrees<>(stripes);
 
+        /** Set on the unit that holds the blocks of a site which cannot reach all others. */
+        boolean spoke;
+
         Unit(String path) {
             this.path = path;
         }
@@ -69,6 +72,10 @@ final class SitePlanner {
                     .orElseThrow();
         }
 
+        boolean hasOnlySpokes() {
+            return spoke || (!parts.isEmpty() && parts.values().stream().allMatch(Unit::hasOnlySpokes));
+        }
+
         void plan(List<List<String>> exported) {
             if (parts.isEmpty()) {
                 memberTrees.update(members, exported);
@@ -76,8 +83,10 @@ final class SitePlanner {
             }
             Map<String, Role> roles = new LinkedHashMap<>();
             Map<String, List<List<String>>> exports = new LinkedHashMap<>();
+            boolean hasHub = !parts.values().stream().allMatch(Unit::hasOnlySpokes);
             parts.forEach((key, part) -> {
-                roles.put(key, part.role());
+                Role role = part.role();
+                roles.put(key, hasHub && role != Role.SOURCE && part.hasOnlySpokes() ? Role.LEAF : role);
                 exports.put(key, noExports());
             });
             partTrees.update(roles, exported);
@@ -133,11 +142,12 @@ final class SitePlanner {
      * Returns the seats, with the members of each site together.
      *
      * @param weak members that relay only if nobody else in their block can
+     * @param spokes sites that relay to other sites only if there is no hub
      */
-    List<Seat> seats(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
+    List<Seat> seats(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, Set<Site> spokes) {
         all.clear();
         blocks.keySet().retainAll(roster.keySet());
-        bySite(roster).forEach((site, members) -> addSite(site, members, weak));
+        bySite(roster).forEach((site, members) -> addSite(site, members, weak, spokes.contains(site)));
         all.prune();
         all.plan(noExports());
         Map<NodeId, List<@Nullable NodeId>> parents = new LinkedHashMap<>();
@@ -190,13 +200,14 @@ final class SitePlanner {
         return sites;
     }
 
-    private void addSite(Site site, List<RosterMember> members, Set<NodeId> weak) {
+    private void addSite(Site site, List<RosterMember> members, Set<NodeId> weak, boolean spoke) {
         Unit unit = all;
         for (String level : site.path().split("/", -1)) {
             unit = unit.part(level);
         }
         // No level is empty, so this keeps the blocks of "eu" together, and apart from the sites below it.
         Unit own = unit.part("");
+        own.spoke = spoke;
         assignBlocks(members);
         for (RosterMember member : members) {
             own.part(String.valueOf(blocks.get(member.id()))).members.put(member.id(), roleOf(member, weak));

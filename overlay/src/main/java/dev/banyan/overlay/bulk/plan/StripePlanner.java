@@ -90,6 +90,11 @@ public final class StripePlanner {
 
     private int plansForRates;
 
+    private Set<Site> spokes = new TreeSet<>();
+
+    /** The spokes of the latest plan by sites. */
+    private Set<Site> plannedSpokes = spokes;
+
     /** @param chainReceiversMax most receivers that are a chain; 0 for never */
     public StripePlanner(TransferHeader header, int chainReceiversMax) {
         this.header = header;
@@ -126,6 +131,11 @@ public final class StripePlanner {
         limited = isLimited;
     }
 
+    /** Sets the sites that cannot reach all others. They relay to no other site. */
+    public void spokes(Set<Site> sites) {
+        spokes = new TreeSet<>(sites);
+    }
+
     /** The first plan was made so many nanoseconds ago. */
     public void running(long nanos) {
         runningSeconds = nanos / 1e9;
@@ -153,6 +163,7 @@ public final class StripePlanner {
         boolean spoilt = isSpoilt(planned, roster)
                 || isCutOff(planned, roster)
                 || missesSite(planned, roster)
+                || (sitePlanner != null && !plannedSpokes.containsAll(spokes))
                 || hasLostCrossing(planned, roster);
         onlyForRates = !spoilt;
         SortedMap<NodeId, RosterMember> others = outbound.others(roster);
@@ -253,7 +264,8 @@ public final class StripePlanner {
             int count = Math.min(Math.max(SITE_STRIPES_MIN, header.stripes()), Math.max(1, header.chunkCount()));
             sitePlanner = new SitePlanner(header.source(), count);
         }
-        return sitePlanner.seats(roster, weak);
+        plannedSpokes = spokes;
+        return sitePlanner.seats(roster, weak, spokes);
     }
 
     private List<StripePlan.Seat> inOneSite(
