@@ -54,14 +54,14 @@ public interface Overlay extends AutoCloseable {
      */
     void limits(NodeLimits limits);
 
-    /** Returns the rate at which this node may send transfers to other sites, in bits per second; 0 for no limit. */
+    /** Returns the rate at which transfers may enter and leave this node's site, in bits per second; 0 for no limit. */
     default long crossSiteLimit() {
         throw new UnsupportedOperationException("Overlay.crossSiteLimit is not implemented");
     }
 
     /**
-     * Limits the total rate at which this node sends transfers to other sites, also for running transfers. The change lasts until the node stops.
-     * The {@link #limits()} apply as well.
+     * Limits the rate at which transfers enter this node's site, and the rate at which they leave it, also for running transfers. The nodes of the
+     * site share the rate, so set the same value on all of them. The change lasts until the node stops. The {@link #limits()} apply as well.
      *
      * @param bitsPerSecond 0 for no limit; the initial value is {@code banyan.bulk.cross-site-limit}
      * @throws IllegalArgumentException if the rate is negative or above 1 Tbit/s

@@ -58,7 +58,6 @@ class SiteLimitSimulationTest {
                 last = arrival.nanos();
                 most = Math.max(most, queued);
             }
-            System.out.printf("DBG burst %s %.2f%n", link, most);
             return most;
         }
 
@@ -91,7 +90,6 @@ class SiteLimitSimulationTest {
             assertThat(sited.awaitOutcome(sources.get(i), ids.get(i)).verifiedCount())
                     .isEqualTo(sited.members - 1);
         }
-        System.out.printf("DBG time %s %.2f of %.2f%n", sources, (sited.simulation.nowNanos() - began) / 1e9, seconds(bytes * sources.size()));
         return (sited.simulation.nowNanos() - began) / 1e9;
     }
 
@@ -176,10 +174,12 @@ class SiteLimitSimulationTest {
         }
 
         assertThat(sited.awaitOutcome(1, first).verifiedCount()).isEqualTo(21);
-        assertThat(sited.awaitOutcome(2, second).verifiedCount()).isEqualTo(21);
-        System.out.printf("DBG fail %.2f of %.2f%n", (sited.simulation.nowNanos() - began) / 1e9, seconds(4 * FILE));
+        // The member that failed in the site of this source may have had the file by then.
+        assertThat(sited.awaitOutcome(2, second).verifiedCount()).isGreaterThanOrEqualTo(21);
         wan.assertAllLimited(1.5);
-        assertThat((sited.simulation.nowNanos() - began) / 1e9).as(sited.rerun()).isLessThan(seconds(4 * FILE) / 0.7);
+        assertThat((sited.simulation.nowNanos() - began) / 1e9)
+                .as(sited.rerun())
+                .isLessThan(seconds(4 * FILE) / 0.7);
     }
 
     @ParameterizedTest
@@ -198,7 +198,9 @@ class SiteLimitSimulationTest {
         long raised = sited.simulation.nowNanos();
         limitAll(sited, LIMIT);
         assertThat(sited.awaitOutcome(0, id).verifiedCount()).isEqualTo(MEMBERS - 1);
-        assertThat((sited.simulation.nowNanos() - raised) / 1e9).as(sited.rerun()).isLessThan(seconds(2 * FILE) / 0.85);
+        assertThat((sited.simulation.nowNanos() - raised) / 1e9)
+                .as(sited.rerun())
+                .isLessThan(seconds(2 * FILE) / 0.85);
         wan.assertLimited("into site-3", 1);
     }
 }

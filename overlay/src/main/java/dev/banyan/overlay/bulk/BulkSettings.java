@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param snapshotInterval least time between two snapshots of a transfer; positive
  * @param inboxBytes most received bytes of one link that wait for the transfer's loop; 1 MiB to just below 2 GiB
  * @param sourceLimitBitsPerSecond bound of what a node sends of all transfers whose source it is; 0 for none
- * @param crossSiteLimitBitsPerSecond bound of what a node sends of all transfers to other sites; 0 for none
+ * @param crossSiteLimitBitsPerSecond limit on the file data into the node's site, and out of it; 0 for none
  * @param resumeKeep how long an unfinished file stays for a later life of the node or a later transfer of the file; 0 if none does
  * @param checkAtOnceBytes chunks up to this size are checked on the event loop that receives them; 0 to 4 MiB
  * @param writeTogetherBytes so many bytes of them are written together; 0 to 64 MiB

@@ -61,7 +61,7 @@ public final class NodeMetrics {
         if (status.site() != null) {
             all.gauge(
                     "banyan_cross_site_limit_bits_per_second",
-                    "Limit on the node's transfers to other sites. 0 means no limit.",
+                    "Limit on file data into and out of the node's site. 0 means no limit.",
                     status.site().limitBitsPerSecond());
         }
         if (status.certificate() != null) {

@@ -61,7 +61,7 @@ public record NodeStatus(
      * The node's site, and the file data that it has exchanged with other sites since it joined the group.
      *
      * @param name empty if the node has no site
-     * @param limitBitsPerSecond send limit to other sites; 0 for none
+     * @param limitBitsPerSecond limit into and out of the site; 0 for none
      */
     public record SiteStatus(
             String name, long limitBitsPerSecond, long crossSiteBytesSent, long crossSiteBytesReceived) {}

@@ -112,6 +112,25 @@ class SiteNodesTest {
         Nodes.assertVerified(transfer, except("a1"));
     }
 
+    @Test
+    void concurrentTransfersShareTheLimitOfTheSiteThatTheyEnter() throws Exception {
+        long limit = 32_000_000;
+        Path first = nodes.file("shared-1", SIZE);
+        Path second = nodes.file("shared-2", SIZE);
+        List.of("b1", "b2", "b3").forEach(name -> nodes.node(name).crossSiteLimit(limit));
+        try {
+            long began = System.nanoTime();
+            Transfer one = party.at("a1").send(first);
+            Transfer other = party.at("a2").send(second);
+            Nodes.assertVerified(one, except("a1"));
+            Nodes.assertVerified(other, except("a2"));
+
+            assertThat((System.nanoTime() - began) / 1e9).isGreaterThan(0.9 * 2 * SIZE * 8 / limit);
+        } finally {
+            NAMES.forEach(name -> nodes.node(name).crossSiteLimit(0));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 100, SIZE})
     void recipientsWhoseNamesFitNoAnnouncementGetTheFileAndNobodyElse(int bytes) throws Exception {

@@ -200,7 +200,7 @@ public interface AdminBackend {
     /** Asks the members from whom they have received a transfer's content. */
     CompletionStage<TransferLinks> links(String id);
 
-    /** Returns the limit on transfers to other sites, in bits per second; 0 for none. */
+    /** Returns the limit on transfers into and out of the node's site, in bits per second; 0 for none. */
     long crossSiteLimit();
 
     /** Changes that limit. */

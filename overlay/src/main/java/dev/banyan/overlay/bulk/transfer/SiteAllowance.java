@@ -113,7 +113,8 @@ final class SiteAllowance {
         long shortage = Math.min(bytes - balance - scheduled, Math.min(INSTALMENTS_MAX * unit, SiteSlot.BYTES_MAX));
         if (shortage > 0 && balance < UNSPENT_INSTALMENTS_MAX * unit) {
             requested = true;
-            state.emit(new TransferEffect.SlotWanted(new SiteSlot.Request(inbound, Math.min(unit, shortage), shortage)));
+            state.emit(
+                    new TransferEffect.SlotWanted(new SiteSlot.Request(inbound, Math.min(unit, shortage), shortage)));
         }
     }
 
@@ -140,6 +141,8 @@ final class SiteAllowance {
     /** When the next instalment or request is due, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos() {
         long next = requestNanos > state.nowNanos ? requestNanos : TreeProtocol.NEVER;
-        return instalments.isEmpty() ? next : Math.min(next, instalments.element().dueNanos());
+        return instalments.isEmpty()
+                ? next
+                : Math.min(next, instalments.element().dueNanos());
     }
 }

@@ -16,7 +16,8 @@ public record SiteSlot(long delayNanos, long durationNanos, long bytes) {
     /** Slots come from the wire: invalid values throw {@link IllegalArgumentException}. */
     public SiteSlot {
         if (Math.min(delayNanos, durationNanos) < 0 || Math.max(delayNanos, durationNanos) > NANOS_MAX) {
-            throw new IllegalArgumentException("a slot of " + durationNanos + " ns in " + delayNanos + " ns is invalid");
+            throw new IllegalArgumentException(
+                    "a slot of " + durationNanos + " ns in " + delayNanos + " ns is invalid");
         }
         if (bytes < 1 || bytes > BYTES_MAX) {
             throw new IllegalArgumentException("a slot must have 1.." + BYTES_MAX + " bytes, was " + bytes);

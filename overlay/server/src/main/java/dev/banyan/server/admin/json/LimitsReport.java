@@ -7,7 +7,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node's bandwidth limits, in bits per second; 0 for no limit. See {@link NodeLimits}.
  *
- * @param crossSiteBitsPerSecond the send rate to other sites; null from an older node
+ * @param crossSiteBitsPerSecond the rate into and out of the node's site; null from an older node
  */
 public record LimitsReport(
         long upBitsPerSecond,

@@ -351,7 +351,7 @@ final class RequestBody {
     /**
      * A change of the bandwidth limits.
      *
-     * @param crossSite the new limit to other sites; empty if it stays
+     * @param crossSite the new limit between sites; empty if it stays
      */
     record LimitsChange(UnaryOperator<NodeLimits> node, Optional<Long> crossSite) {}
 

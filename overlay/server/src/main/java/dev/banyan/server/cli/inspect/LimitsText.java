@@ -16,7 +16,7 @@ public final class LimitsText {
         add(words, limits.upBitsPerSecond(), "up");
         add(words, limits.downBitsPerSecond(), "down");
         add(words, limits.sourceBitsPerSecond(), "as a source");
-        add(words, Objects.requireNonNullElse(limits.crossSiteBitsPerSecond(), 0L), "to other sites");
+        add(words, Objects.requireNonNullElse(limits.crossSiteBitsPerSecond(), 0L), "between sites");
         return words.isEmpty() ? "no limit" : "limited to " + String.join(", ", words);
     }
 

@@ -56,7 +56,7 @@ public final class LimitsCommand implements Runnable {
             paramLabel = "RATE",
             converter = LimitConverter.class,
             description =
-                    "The upload limit to members in other sites; --up also applies (banyan.bulk.cross-site-limit).")
+                    "The limit into and out of this site; set it on all its nodes (banyan.bulk.cross-site-limit).")
     private @Nullable BitRate crossSite;
 
     @Option(names = "--json", description = "Print the result as a JSON object.")

@@ -128,7 +128,7 @@ const LIMITS = [
     ["up", "upBitsPerSecond", "Upload"],
     ["down", "downBitsPerSecond", "Download"],
     ["source", "sourceBitsPerSecond", "Upload as source"],
-    ["crossSite", "crossSiteBitsPerSecond", "Upload to other sites"],
+    ["crossSite", "crossSiteBitsPerSecond", "Between sites"],
 ];
 
 export class LimitsView {
