@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -87,6 +88,21 @@ class FleetRunTest {
         assertThat(page).content().contains("in the largest tree", "open sockets", "including the root edge-1");
         assertThat(survivors()).isEmpty();
         assertThat(work).isEmptyDirectory();
+    }
+
+    @Test
+    void aFleetWithoutFaultsLogsNoWarnings() throws Exception {
+        start("--nodes=8", "--phases=members,file,topic,state,deploy,idle", "--settle=0", "--idle=1", "--keep");
+
+        JsonNode report = report(0);
+
+        List<String> lines = new ArrayList<>();
+        try (Stream<Path> logs = Files.list(Path.of(report.path("directory").asText(), "logs"))) {
+            for (Path log : logs.toList()) {
+                lines.addAll(Files.readAllLines(log));
+            }
+        }
+        assertThat(lines).noneMatch(line -> line.contains(" WARN ") || line.contains(" ERROR "));
     }
 
     @Test

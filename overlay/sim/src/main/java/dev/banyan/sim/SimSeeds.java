@@ -126,6 +126,9 @@ final class SimSeeds implements SeedCore.Actions {
         setup.remember().accept(addresses);
     }
 
+    @Override
+    public void inform(String message) {}
+
     /** The scenario observes whether the node attaches. */
     @Override
     public void warn(String message) {}

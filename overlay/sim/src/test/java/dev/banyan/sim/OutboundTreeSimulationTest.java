@@ -104,7 +104,9 @@ class OutboundTreeSimulationTest {
         OutboundGroup members = group(seed, 1, 5).formTree();
 
         members.group.crash(0);
-        members.simulation.runFor(Duration.ofMinutes(1));
+        members.simulation.runFor(Duration.ofSeconds(25));
+        assertThat(stalls(members)).as(members.rerun()).isEmpty();
+        members.simulation.runFor(Duration.ofSeconds(35));
         assertThat(stalls(members)).as(members.rerun()).hasSize(5).allMatch(stall -> stall.fullMembers() == 0);
 
         members.start(0);

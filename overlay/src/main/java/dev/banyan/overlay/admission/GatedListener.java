@@ -1,5 +1,6 @@
 package dev.banyan.overlay.admission;
 
+import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.tree.config.Durations;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -32,7 +33,6 @@ final class GatedListener extends AbstractActorWithTimers {
     private static final Logger LOG = LoggerFactory.getLogger(PortGate.class);
     private static final String DISPATCHER = "pekko.actor.internal-dispatcher";
     private static final int BACKLOG = 1024;
-    private static final Duration WARN_EVERY = Duration.ofMinutes(1);
 
     /** The sender has received bytes. */
     record DataArrived() {}
@@ -52,9 +52,7 @@ final class GatedListener extends AbstractActorWithTimers {
 
     private enum Timer {
         /** Runs from the handover of a TLS connection until its engine is known. */
-        ENGINE_AWAITED,
-        /** Runs after a warning. */
-        LOG_MUTED
+        ENGINE_AWAITED
     }
 
     private final PortGate gate;
@@ -65,6 +63,7 @@ final class GatedListener extends AbstractActorWithTimers {
     private final Map<ActorRef, InetSocketAddress> pending = new HashMap<>();
     private final Map<ActorRef, SSLEngine> engines = new HashMap<>();
     private final Queue<Ready> waiting = new ArrayDeque<>();
+    private final WarningBackoff warnings = new WarningBackoff();
     private ActorRef listener = getContext().getSystem().deadLetters();
     private @Nullable ActorRef lastHandedOver;
     private int demand;
@@ -146,7 +145,7 @@ final class GatedListener extends AbstractActorWithTimers {
         startTimeout(connection);
         slots.add(connection, host(addresses.remoteAddress()), System.nanoTime())
                 .ifPresent(evicted -> {
-                    warn(evicted, "more than " + PendingConnections.LIMIT + " connections are unauthenticated");
+                    warnOfEviction(evicted);
                     close(evicted);
                 });
         listener.tell(TcpMessage.resumeAccepting(1), getSelf());
@@ -202,32 +201,34 @@ final class GatedListener extends AbstractActorWithTimers {
                 .toList();
     }
 
-    /** Health checks and browsers leave HTTP connections idle as a matter of course. */
+    /** Health checks and browsers leave connections idle as a matter of course, and an overloaded peer connects again. */
     private void timedOut(ActorRef connection) {
         if (gate.areTimeoutsSuspended() && pending.containsKey(connection)) {
             startTimeout(connection);
             return;
         }
-        if (gate.handshake() != PortGate.Handshake.HTTP_REQUEST) {
-            warn(connection, "no handshake within " + Durations.text(gate.timeout()));
-        }
+        LOG.debug(
+                "{}: no handshake from {} within {}",
+                gate.name(),
+                pending.get(connection),
+                Durations.text(gate.timeout()));
         close(connection);
     }
 
-    private void warn(ActorRef connection, String reason) {
+    private void warnOfEviction(ActorRef connection) {
         InetSocketAddress peer = pending.get(connection);
-        if (peer == null || getTimers().isTimerActive(Timer.LOG_MUTED)) {
+        if (peer == null || !warnings.takeDue(System.nanoTime())) {
             unloggedCount++;
             return;
         }
         LOG.warn(
-                "{}: closed a connection from {}: {}{}; this is logged at most once a minute",
+                "{}: closed a connection from {}: more than {} connections are unauthenticated; find out what opens"
+                        + " them, or restrict the port with a firewall{}",
                 gate.name(),
                 host(peer),
-                reason,
+                PendingConnections.LIMIT,
                 unloggedCount == 0 ? "" : " (" + unloggedCount + " similar messages suppressed)");
         unloggedCount = 0;
-        getTimers().startSingleTimer(Timer.LOG_MUTED, Timer.LOG_MUTED, WARN_EVERY);
     }
 
     private static String host(InetSocketAddress peer) {

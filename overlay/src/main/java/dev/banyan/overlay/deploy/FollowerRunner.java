@@ -45,6 +45,7 @@ final class FollowerRunner implements Follower.Actions {
     private final Follower follower;
     private final MemberPrograms programs;
     private final Set<String> receiving = ConcurrentHashMap.newKeySet();
+    private final DownloadLog downloads = new DownloadLog();
     private final AtomicBoolean verifyRequested = new AtomicBoolean();
 
     /** Set if the name is deployed in another group that shares the receive directory. */
@@ -174,11 +175,8 @@ final class FollowerRunner implements Follower.Actions {
             @Override
             public void ended(Optional<String> failure) {
                 context.thread().execute(() -> {
-                    failure.ifPresent(cause -> LOG.warn(
-                            "cannot download version {} of {}: {}",
-                            VersionId.abbreviate(content.version()),
-                            name,
-                            cause));
+                    downloads.ended(
+                            now(), "version " + VersionId.abbreviate(content.version()) + " of " + name, failure);
                     follower.received(now(), content, header.source().name(), failure);
                     reconcile();
                     receiving.remove(content.digest());

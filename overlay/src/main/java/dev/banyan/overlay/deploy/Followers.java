@@ -8,6 +8,7 @@ import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.receive.Reservations;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -45,6 +46,9 @@ final class Followers {
 
     /** Confined to the thread. */
     private boolean refreshing;
+
+    /** Confined to the thread. */
+    private final WarningBackoff warnings = new WarningBackoff();
 
     Followers(DeployContext context, RootRequests root) {
         this.context = context;
@@ -111,11 +115,13 @@ final class Followers {
                 runners.put(name, runner);
             }
         } catch (IOException | InvalidPathException e) {
-            LOG.warn(
-                    "cannot follow the deployment of {}: {}; retrying in {}",
-                    name,
-                    e.toString(),
-                    Durations.text(REFRESH));
+            if (warnings.takeDue(context.host().nowNanos())) {
+                LOG.warn(
+                        "cannot follow the deployment of {}: {}; retrying every {}",
+                        name,
+                        e.toString(),
+                        Durations.text(REFRESH));
+            }
         }
         if (!refreshing) {
             refreshing = true;

@@ -7,6 +7,7 @@ import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.store.StoredVersion;
+import dev.banyan.overlay.warning.WarningBackoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
@@ -34,7 +35,9 @@ final class ImageFollower {
     /** Guarded by itself. */
     private final ImageStaging staging = new ImageStaging();
 
+    private final DownloadLog downloads = new DownloadLog();
     private final Set<Content> suspects = ConcurrentHashMap.newKeySet();
+    private final WarningBackoff storeWarnings = new WarningBackoff();
     private final Set<Content> arrived = ConcurrentHashMap.newKeySet();
     private volatile Published published = new Published(Set.of(), Map.of(), Optional.empty());
     private List<PushedImage> known = List.of();
@@ -92,7 +95,9 @@ final class ImageFollower {
             shareBlobs(held);
         } catch (IOException e) {
             failure = Optional.of("cannot store " + name + ": " + e);
-            LOG.warn("{}", failure.get());
+            if (storeWarnings.takeDue(context.host().nowNanos())) {
+                LOG.warn("{}", failure.get());
+            }
         }
         Set<Content> present = held.keySet();
         synchronized (staging) {
@@ -198,7 +203,7 @@ final class ImageFollower {
 
             @Override
             public void ended(Optional<String> failure) {
-                failure.ifPresent(cause -> LOG.warn("cannot download an image of {}: {}", name, cause));
+                downloads.ended(context.host().nowNanos(), "an image of " + name, failure);
                 context.thread().execute(() -> received(content, holder, failure));
             }
         };

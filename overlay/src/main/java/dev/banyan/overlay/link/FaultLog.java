@@ -2,60 +2,103 @@ package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.frame.Texts;
+import dev.banyan.overlay.warning.WarningBackoff;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs what peers do wrong, once per peer and reason and minute, with the number of repeats; so that a hostile or broken
- * peer cannot fill the disk. Off the data path: a fault ends a connection.
+ * Logs why links fail. Repeats are limited per peer and reason, so that a hostile or broken peer cannot fill the disk. A fault that
+ * overload or a restart can cause is a warning only if it keeps recurring. Off the data path: a fault ends a connection.
  */
 final class FaultLog {
     private static final Logger LOG = LoggerFactory.getLogger(LinkService.class);
-    private static final long INTERVAL_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int MAX_ENTRIES = 256;
+
+    /** A transient fault causes a warning when it has recurred for this long. */
+    private static final Duration PERSISTENT_AFTER = Duration.ofMinutes(3);
+
+    /** A fault that has not recurred for this long is over. */
+    private static final Duration OVER_AFTER = Duration.ofMinutes(2);
 
     private record Key(String peer, LinkReason reason) {}
 
     private static final class Entry {
-        private long loggedNanos;
-        private long repeats;
+        private final WarningBackoff notices = new WarningBackoff();
+        private final WarningBackoff warnings = new WarningBackoff();
+        private long sinceNanos;
+        private long lastNanos;
+        private long suppressedCount;
+
+        Entry(long nowNanos) {
+            sinceNanos = nowNanos;
+            lastNanos = nowNanos;
+        }
+
+        /** Records an occurrence, and returns for how long the fault has been recurring. */
+        Duration occurred(long nowNanos) {
+            if (nowNanos - lastNanos >= OVER_AFTER.toNanos()) {
+                sinceNanos = nowNanos;
+            }
+            lastNanos = nowNanos;
+            return Duration.ofNanos(nowNanos - sinceNanos);
+        }
     }
 
-    private final Map<Key, Entry> entries = new LinkedHashMap<>();
+    /** In access order, so that a recurring fault is evicted last. */
+    private final Map<Key, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+
+    private record Line(boolean isWarning, String suffix) {}
 
     /** Safe for use by any thread. */
     void log(long nowNanos, String remote, LinkReason reason, String cause) {
         // Both may quote what a peer has sent.
         String peer = Texts.printable(remote);
         String detail = Texts.printable(cause);
-        long repeats = due(nowNanos, new Key(peer, reason));
-        if (repeats == 0) {
-            LOG.warn("link with {}: {}: {}", peer, reason, detail);
-        } else if (repeats > 0) {
-            LOG.warn("link with {}: {}: {} ({} similar messages suppressed)", peer, reason, detail, repeats);
-        }
+        due(nowNanos, new Key(peer, reason)).ifPresent(line -> {
+            if (line.isWarning()) {
+                LOG.warn("link with {}: {}: {}{}", peer, reason, detail, line.suffix());
+            } else {
+                LOG.info("link with {}: {}: {}{}", peer, reason, detail, line.suffix());
+            }
+        });
     }
 
-    /** Repeats since the last line, or -1 if no line is due. */
-    private synchronized long due(long nowNanos, Key key) {
-        Entry entry = entries.get(key);
-        if (entry != null && nowNanos - entry.loggedNanos < INTERVAL_NANOS) {
-            entry.repeats++;
-            return -1;
+    private synchronized Optional<Line> due(long nowNanos, Key key) {
+        Entry entry = entries.computeIfAbsent(key, absent -> new Entry(nowNanos));
+        if (entries.size() > MAX_ENTRIES) {
+            entries.remove(entries.keySet().iterator().next());
         }
-        if (entry == null) {
-            entry = new Entry();
-            if (entries.size() >= MAX_ENTRIES) {
-                entries.remove(entries.keySet().iterator().next());
-            }
-            entries.put(key, entry);
+        Duration recurring = entry.occurred(nowNanos);
+        Optional<String> advice = adviceIfTransient(key.reason());
+        boolean isWarning = advice.isEmpty() || recurring.compareTo(PERSISTENT_AFTER) >= 0;
+        if (!(isWarning ? entry.warnings : entry.notices).takeDue(nowNanos)) {
+            entry.suppressedCount++;
+            return Optional.empty();
         }
-        long repeats = entry.repeats;
-        entry.repeats = 0;
-        entry.loggedNanos = nowNanos;
-        return repeats;
+        String suffix = isWarning && advice.isPresent()
+                ? "; this has recurred for " + Durations.rounded(recurring) + ": " + advice.get()
+                : "";
+        if (entry.suppressedCount > 0) {
+            suffix += " (" + entry.suppressedCount + " similar messages suppressed)";
+        }
+        entry.suppressedCount = 0;
+        return Optional.of(new Line(isWarning, suffix));
+    }
+
+    /** Returns what to do if a transient fault persists; empty for a fault that a retry does not repair. */
+    private static Optional<String> adviceIfTransient(LinkReason reason) {
+        return switch (reason) {
+            case SILENT, HANDSHAKE_TIMEOUT, TRUNCATED_FRAME ->
+                Optional.of("check the load of both hosts and the network between them");
+            case TOO_MANY_HANDSHAKES -> Optional.of("check this host's load, and what connects from that address");
+            case WRONG_NODE -> Optional.of("check banyan.link.advertised-host and advertised-port on both nodes");
+            case OTHER_GROUP -> Optional.of("check that both nodes are in the group");
+            default -> Optional.empty();
+        };
     }
 }

@@ -17,6 +17,7 @@ import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.live.core.TopicUse;
+import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -68,13 +69,11 @@ public final class LiveShell implements LiveStreams {
     /** How often full links may be filled in a row for one input, or for all that a turn has gathered, before sockets are looked at. */
     private static final int FILLS_IN_A_ROW = 8;
 
-    private static final long REFUSAL_LOG_NANOS = TimeUnit.SECONDS.toNanos(10);
-
     /** If the wall clock gains this much on the monotonic clock between two links, the machine was suspended. */
     private static final long CLOCK_JUMP_MILLIS = 2000;
 
     /** When a refusal was last logged, by setting. */
-    private final Map<String, Long> refusalsLogged = new HashMap<>();
+    private final Map<String, WarningBackoff> refusalWarnings = new HashMap<>();
 
     private long clockOffsetMillis;
     private final Wiring wiring;
@@ -185,10 +184,8 @@ public final class LiveShell implements LiveStreams {
     }
 
     void logRefusal(LiveEffect.Refused refusal) {
-        long now = wiring.nanoClock().getAsLong();
-        Long last = refusalsLogged.get(refusal.setting());
-        if (last == null || now - last >= REFUSAL_LOG_NANOS) {
-            refusalsLogged.put(refusal.setting(), now);
+        WarningBackoff warnings = refusalWarnings.computeIfAbsent(refusal.setting(), setting -> new WarningBackoff());
+        if (warnings.takeDue(wiring.nanoClock().getAsLong())) {
             LOG.warn("no room for {}; raise banyan.live.{}", refusal.what(), refusal.setting());
         }
     }

@@ -239,7 +239,7 @@ public final class MailService {
 
         @Override
         public void unreachable(String address, LinkEnd end) {
-            String cause = end.reason() == LinkReason.CONNECTION_REFUSED ? "connection refused" : end.cause();
+            String cause = end.reason() == LinkReason.CONNECTION_REFUSED ? SeedCore.CONNECTION_REFUSED : end.cause();
             tell(now -> seeds.unreachable(now, address, cause, isRefusal(end.reason())));
         }
     }
@@ -279,6 +279,11 @@ public final class MailService {
         @Override
         public void remember(List<SeedAddress> addresses) {
             wiring.remember().accept(addresses);
+        }
+
+        @Override
+        public void inform(String message) {
+            LOG.info("node {} {}", wiring.node(), message);
         }
 
         @Override

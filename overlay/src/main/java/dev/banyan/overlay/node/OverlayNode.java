@@ -47,7 +47,6 @@ import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.seed.core.SeedCore;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.transfers.TransferFactory;
-import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.NonBlockingThread;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -218,12 +217,7 @@ public final class OverlayNode implements Overlay {
     }
 
     private void paused(Duration pause) {
-        if (PAUSES.isNew(System.nanoTime(), pause)) {
-            LOG.warn(
-                    "this process was paused for {} (garbage collection, suspension or CPU starvation);"
-                            + " its timeouts are extended by that time",
-                    Durations.rounded(pause));
-        }
+        PAUSES.paused(System.nanoTime(), pause);
     }
 
     /** Nodes of protocol version 4 need the full rate, so no node slows down while one may be in its trees. */

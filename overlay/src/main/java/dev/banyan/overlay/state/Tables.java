@@ -7,7 +7,7 @@ import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.Value;
-import java.time.Duration;
+import dev.banyan.overlay.warning.WarningBackoff;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -47,7 +47,6 @@ public final class Tables {
     public static final String RESERVED = "banyan.";
 
     private static final NavigableMap<String, Kept> NONE = Collections.unmodifiableNavigableMap(new TreeMap<>());
-    private static final Duration WARN_EVERY = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(Tables.class);
 
@@ -65,7 +64,7 @@ public final class Tables {
     private final List<TableWatch> watches = new CopyOnWriteArrayList<>();
     private volatile boolean closed;
     /** When there was last no room; on the event loop. */
-    private long warnedNanos;
+    private final WarningBackoff refusalWarnings = new WarningBackoff();
 
     /**
      * Tables of a group without values.
@@ -213,11 +212,9 @@ public final class Tables {
 
     /** There was no room for the value of another member. */
     public void refused(Entry entry) {
-        long now = System.nanoTime();
-        if (warnedNanos != 0 && now - warnedNanos < WARN_EVERY.toNanos()) {
+        if (!refusalWarnings.takeDue(System.nanoTime())) {
             return;
         }
-        warnedNanos = now;
         if (entry.table().equals(StateCore.MEMBER_TABLE)) {
             LOG.warn(
                     "group {}: {} is not listed as a member because the member table is full; split the group",

@@ -23,7 +23,11 @@ final class Reachability {
 
     private static final int STEPPED_DOWN_PREFERENCE = Integer.MIN_VALUE;
 
-    private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+    /** Outlasts the restart of a member, and the rush when many nodes start together. */
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(30);
+
+    /** Applies if a node that only dials out finds no free slot, which waiting does not change. */
+    private static final Duration SLOTLESS_AFTER = Duration.ofSeconds(10);
 
     private final AttachParts parts;
     private final AttachContext context;
@@ -87,7 +91,8 @@ final class Reachability {
     void searchExhausted(int fullMembers) {
         long searchingNanos = parts.search.searchingNanos();
         long beganNanos = context.now() - searchingNanos;
-        if (context.id().isEdge() && searchingNanos >= STALLED_AFTER.toNanos() && beganNanos != reportedSearchNanos) {
+        Duration patience = fullMembers > 0 && !context.id().isDialable() ? SLOTLESS_AFTER : STALLED_AFTER;
+        if (context.id().isEdge() && searchingNanos >= patience.toNanos() && beganNanos != reportedSearchNanos) {
             reportedSearchNanos = beganNanos;
             context.tell(new TreeEvent.SearchStalled(context.id(), fullMembers));
         }

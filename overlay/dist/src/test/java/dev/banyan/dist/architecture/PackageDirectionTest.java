@@ -19,6 +19,9 @@ class PackageDirectionTest {
     private static final JavaClasses PRODUCT = Product.classes();
 
     /** Every package may use it. */
+    private static final String WARNING = "overlay.warning";
+
+    /** Every package may use it. */
     private static final String DIGEST = "overlay.digest";
 
     /** Every package may use it, except the pure cores. */
@@ -109,6 +112,7 @@ class PackageDirectionTest {
                 Part.of(DIGEST),
                 Part.of(DURABLE),
                 Part.of(LAZY),
+                Part.of(WARNING),
                 Part.of("overlay.text"),
                 Part.of("overlay.spring"),
                 Part.of("overlay.buffer"),
@@ -784,6 +788,7 @@ class PackageDirectionTest {
                         .or(residesIn(DIGEST))
                         .or(residesIn(DURABLE))
                         .or(residesIn(LAZY))
+                        .or(residesIn(WARNING))
                         .or(residesIn(part.name()))
                         .or(residesInAny(part.knows())))
                 .allowEmptyShould(true)

@@ -73,6 +73,7 @@ class PureCoresTest {
         "dev.banyan.overlay..core..",
         "dev.banyan.overlay.digest",
         "dev.banyan.overlay.text",
+        "dev.banyan.overlay.warning",
         "dev.banyan.overlay.bulk.transfer",
         "dev.banyan.overlay.bulk.plan",
         "dev.banyan.overlay.bulk.coordinator",

@@ -12,6 +12,7 @@ import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
@@ -52,6 +53,9 @@ import org.slf4j.LoggerFactory;
 public final class StandaloneNode implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StandaloneNode.class);
     private static final Duration ADMIN_RETRY = Duration.ofSeconds(1);
+
+    /** Guarded by this object. */
+    private final WarningBackoff adminWarnings = new WarningBackoff();
 
     private final OverlayNode node;
     private final HostsRefresher hosts = new HostsRefresher();
@@ -207,7 +211,9 @@ public final class StandaloneNode implements AutoCloseable {
         if (first) {
             throw why;
         }
-        LOG.warn("{}; retrying in {}", why.getMessage(), Durations.text(ADMIN_RETRY));
+        if (adminWarnings.takeDue(System.nanoTime())) {
+            LOG.warn("{}; retrying every {}", why.getMessage(), Durations.text(ADMIN_RETRY));
+        }
         CompletableFuture.delayedExecutor(ADMIN_RETRY.toMillis(), TimeUnit.MILLISECONDS)
                 .execute(() -> serveAdmin(system));
     }

@@ -88,7 +88,10 @@ public enum LinkReason {
 
     /** Whether it happens between honest nodes in the course of things, so that it is counted but no reason to warn. */
     public boolean isRace() {
-        return this == NO_RESERVATION || this == UNKNOWN_TRANSFER || this == BUSY;
+        return switch (this) {
+            case OTHER, NO_RESERVATION, UNKNOWN_TRANSFER, STOPPING, BUSY -> true;
+            default -> false;
+        };
     }
 
     /** Whether this node ends a link so because of what the peer sent. */

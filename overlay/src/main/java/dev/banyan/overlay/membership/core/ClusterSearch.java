@@ -1,5 +1,6 @@
 package dev.banyan.overlay.membership.core;
 
+import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
@@ -67,6 +68,7 @@ final class ClusterSearch {
     private long turnsBeganNanos;
     private long lookedNanos;
     private long complainedNanos;
+    private long complaintIntervalNanos;
     private @Nullable Long answeredNanos;
     private @Nullable Long joinedNanos;
     private @Nullable String quarantined;
@@ -109,6 +111,7 @@ final class ClusterSearch {
         sinceNanos = nowNanos;
         turnsBeganNanos = nowNanos;
         complainedNanos = nowNanos;
+        complaintIntervalNanos = settings.complainEvery().toNanos();
         lookedNanos = nowNanos + FIRST_LOOK.toNanos() - settings.complainEvery().toNanos();
         probes.begin(nowNanos);
         listPlaces();
@@ -242,8 +245,9 @@ final class ClusterSearch {
             effects.add(new MembershipEffect.Look(
                     asked.stream().limit(LOOKED_AT_ONCE).toList()));
         }
-        if (nowNanos - complainedNanos >= settings.complainEvery().toNanos()) {
+        if (nowNanos - complainedNanos >= complaintIntervalNanos) {
             complainedNanos = nowNanos;
+            complaintIntervalNanos = WarningBackoff.nextIntervalNanos(complaintIntervalNanos);
             warn(waitsFor(nowNanos));
         }
     }

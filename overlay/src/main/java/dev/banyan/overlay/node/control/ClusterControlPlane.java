@@ -23,6 +23,7 @@ import dev.banyan.overlay.node.config.PekkoConfig;
 import dev.banyan.overlay.node.config.SealedConfig;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.tree.actor.UnknownMail;
 import dev.banyan.tree.config.ApplicationLoader;
 import dev.banyan.tree.config.Durations;
@@ -399,8 +400,13 @@ final class ClusterControlPlane implements ControlPlane {
             List<GroupMember> moving =
                     groups.stream().filter(group -> !group.lifecycle().isLeft()).toList();
             suspend(moving);
+            WarningBackoff warnings = new WarningBackoff();
             while (!stop(current, settings.closeTimeout())) {
-                LOG.warn("node {}: waiting for the previous ActorSystem to terminate", settings.name());
+                if (warnings.takeDue(System.nanoTime())) {
+                    LOG.warn(
+                            "node {}: waiting for the previous ActorSystem to terminate; restart the node if this repeats",
+                            settings.name());
+                }
             }
             Optional<ControlSystem> next = createWithRetries(port);
             next.ifPresent(system -> resume(system, moving));
@@ -450,7 +456,7 @@ final class ClusterControlPlane implements ControlPlane {
                 if (attempt == ATTEMPTS_MAX) {
                     throw e;
                 }
-                LOG.warn("{}; retrying in {}", e.getMessage(), Durations.text(RETRY));
+                LOG.info("{}; retrying in {}", e.getMessage(), Durations.text(RETRY));
                 LockSupport.parkNanos(RETRY.toNanos());
                 if (stopping) {
                     return Optional.empty();

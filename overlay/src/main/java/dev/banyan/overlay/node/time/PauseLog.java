@@ -1,24 +1,63 @@
 package dev.banyan.overlay.node.time;
 
+import dev.banyan.overlay.warning.WarningBackoff;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Tells pauses of the JVM from each other: each of its nodes finds out by itself, and one line in the log is enough. Any thread. */
+/**
+ * Logs the pauses of a JVM. A node compensates for a pause, so only a process that loses much of its time causes a warning. Each node
+ * of the JVM reports the same pause, which counts once. Any thread.
+ */
 public final class PauseLog {
+    private static final Logger LOG = LoggerFactory.getLogger(PauseLog.class);
+
+    /** Shorter pauses are logged at DEBUG. With the default settings, neighbours do not notice them. */
+    private static final Duration NOTICEABLE = Duration.ofSeconds(1);
+
+    /** Pauses that add up to this within one {@link #WINDOW} cause a warning. */
+    private static final Duration EXCESSIVE = Duration.ofSeconds(10);
+
+    private static final Duration WINDOW = Duration.ofMinutes(1);
+
+    private final WarningBackoff warnings = new WarningBackoff(Duration.ofMinutes(10));
     private boolean hasBegun;
-    private long toldNanos;
+    private long pauseEndNanos;
+    private long windowStartNanos;
+    private long windowPausedNanos;
 
     /**
-     * Returns whether a pause is to be logged: it began after the last one that was had ended.
+     * Records a pause that has just ended.
      *
-     * @param nowNanos monotonic time, the same source for all nodes
-     * @param stood how long the pause lasted that a node has found now
+     * @param nowNanos monotonic time, from the same source for all nodes
      */
-    public synchronized boolean isNew(long nowNanos, Duration stood) {
-        boolean known = hasBegun && nowNanos - stood.toNanos() - toldNanos < 0;
-        if (!known) {
-            hasBegun = true;
-            toldNanos = nowNanos;
+    public synchronized void paused(long nowNanos, Duration pause) {
+        long newNanos = hasBegun ? Math.min(pause.toNanos(), nowNanos - pauseEndNanos) : pause.toNanos();
+        if (newNanos <= 0) {
+            return;
         }
-        return !known;
+        if (!hasBegun || nowNanos - newNanos - windowStartNanos >= WINDOW.toNanos()) {
+            windowStartNanos = nowNanos - newNanos;
+            windowPausedNanos = 0;
+        }
+        hasBegun = true;
+        pauseEndNanos = nowNanos;
+        windowPausedNanos += newNanos;
+        if (windowPausedNanos >= EXCESSIVE.toNanos() && warnings.takeDue(nowNanos)) {
+            LOG.warn(
+                    "this process was paused for {} of the last {}, which delays its messages and transfers;"
+                            + " check the host for CPU overload and swapping, and the JVM for a full heap",
+                    Durations.rounded(Duration.ofNanos(windowPausedNanos)),
+                    Durations.rounded(Duration.ofNanos(nowNanos - windowStartNanos)));
+            return;
+        }
+        String text = "this process was paused for {} (garbage collection, suspension or CPU starvation);"
+                + " its timeouts are extended by that time";
+        if (newNanos >= NOTICEABLE.toNanos()) {
+            LOG.info(text, Durations.rounded(pause));
+        } else {
+            LOG.debug(text, Durations.rounded(pause));
+        }
     }
 }

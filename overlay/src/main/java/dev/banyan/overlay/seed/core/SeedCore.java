@@ -1,6 +1,7 @@
 package dev.banyan.overlay.seed.core;
 
 import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.seed.core.SeedObstacles.Failure;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayList;
@@ -34,6 +35,9 @@ public final class SeedCore {
         /** Saves link addresses for the node's next start. */
         void remember(List<SeedAddress> addresses);
 
+        /** Logs a message that needs no action, which follows the node's name. */
+        void inform(String message);
+
         /** Logs a warning, which follows the node's name. */
         void warn(String message);
     }
@@ -48,6 +52,9 @@ public final class SeedCore {
      */
     public record Start(
             String linkAddress, List<String> seeds, List<SeedAddress> remembered, Optional<CoreCluster> cluster) {}
+
+    /** The cause for {@link #unreachable} if nothing listens at the address. */
+    public static final String CONNECTION_REFUSED = "connection refused";
 
     /** When an edge node asks again after a core node could not admit it. */
     private static final long NOT_ADMITTED_MILLIS = 2_000;
@@ -146,11 +153,15 @@ public final class SeedCore {
                     }));
         } else if (message instanceof SeedMessage.RetryLater response) {
             watch.seedOf(response.sequence())
-                    .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), true));
+                    .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), Failure.DEFERRED));
             searches.values()
                     .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
                         boolean busy = response.reason().isEmpty();
-                        obstacles.failed(nowNanos, address, busy ? "busy" : response.reason(), !busy);
+                        obstacles.failed(
+                                nowNanos,
+                                address,
+                                busy ? "busy" : response.reason(),
+                                busy ? Failure.SLOW : Failure.DEFERRED);
                         search.deferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
                     }));
         }
@@ -163,7 +174,8 @@ public final class SeedCore {
      * @param refusal whether a node there has rejected this one, so that retrying alone will not help
      */
     public void unreachable(long nowNanos, String address, String cause, boolean refusal) {
-        obstacles.failed(nowNanos, address, cause, refusal);
+        Failure unanswered = cause.equals(CONNECTION_REFUSED) ? Failure.DOWN : Failure.SLOW;
+        obstacles.failed(nowNanos, address, cause, refusal ? Failure.REJECTED : unanswered);
         searches.values().forEach(search -> search.unreachable(nowNanos, address));
         tick(nowNanos);
     }
@@ -195,9 +207,7 @@ public final class SeedCore {
                 ? watch.isStarted() && !hasSeed()
                 : searches.values().stream().anyMatch(SeedSearch::isWaiting);
         obstacles.waiting(nowNanos, cluster.isEmpty() && waiting);
-        if (obstacles.takeWarningDue(nowNanos)) {
-            actions.warn(obstacles.description(nowNanos));
-        }
+        obstacles.logIfDue(nowNanos, actions);
     }
 
     /** Describes what an edge node is waiting for; empty if it has been introduced to all its groups. */

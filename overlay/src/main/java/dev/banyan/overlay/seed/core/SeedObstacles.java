@@ -1,5 +1,6 @@
 package dev.banyan.overlay.seed.core;
 
+import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Optional;
@@ -11,12 +12,35 @@ import java.util.stream.Collectors;
 
 /** Why an edge node's seeds have not introduced it, and when to tell its operator. */
 final class SeedObstacles {
-    private static final long FIRST_WARNING_NANOS = TimeUnit.SECONDS.toNanos(3);
-    private static final long WARN_EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
+    /** When a wait is first logged. It is a warning only if a seed has rejected the node. */
+    private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(3);
+
+    /** How long all seeds may be down or unready before it is a warning. A restart takes less. */
+    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+    /** Applies while a seed may only be slow. When 1,000 nodes start on two cores, the last ones wait for over a minute. */
+    private static final long SLOW_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+
     private static final int SEEDS_SHOWN = 7;
 
-    /** @param refusal whether the seed has responded, so that the cause is certain */
-    private record Obstacle(String cause, boolean refusal) {}
+    /** How a request to a seed has failed. */
+    enum Failure {
+        /** The seed is busy, or has not responded in time. */
+        SLOW,
+        /** Nothing listens at the seed's address. */
+        DOWN,
+        /** The seed has given a reason why the node must wait. */
+        DEFERRED,
+        /** The seed has rejected the link, because of the configuration or version of either node. */
+        REJECTED
+    }
+
+    private record Obstacle(String cause, Failure failure) {
+        /** Whether the seed has responded, so that the cause is certain. */
+        boolean refusal() {
+            return failure == Failure.DEFERRED || failure == Failure.REJECTED;
+        }
+    }
 
     private final List<String> seeds;
 
@@ -27,7 +51,8 @@ final class SeedObstacles {
     private final Set<String> responding = new TreeSet<>();
 
     private long sinceNanos;
-    private long warnNanos = TreeProtocol.NEVER;
+    private long logNanos = TreeProtocol.NEVER;
+    private long intervalNanos;
 
     SeedObstacles(List<String> seeds) {
         this.seeds = seeds;
@@ -36,23 +61,24 @@ final class SeedObstacles {
     /** Sets whether the node is waiting for an introduction to some group. */
     void waiting(long nowNanos, boolean waiting) {
         if (!waiting) {
-            warnNanos = TreeProtocol.NEVER;
+            logNanos = TreeProtocol.NEVER;
         } else if (!isWaiting()) {
             sinceNanos = nowNanos;
-            warnNanos = nowNanos + FIRST_WARNING_NANOS;
+            logNanos = nowNanos + NOTICE_NANOS;
+            intervalNanos = PATIENCE_NANOS;
         }
     }
 
     boolean isWaiting() {
-        return warnNanos != TreeProtocol.NEVER;
+        return logNanos != TreeProtocol.NEVER;
     }
 
-    void failed(long nowNanos, String address, String cause, boolean refusal) {
+    void failed(long nowNanos, String address, String cause, Failure failure) {
         if (seeds.contains(address)) {
             responding.remove(address);
-            Obstacle before = obstacles.put(address, new Obstacle(cause, refusal));
-            if (refusal && (before == null || !before.refusal())) {
-                warnNanos = isWaiting() ? Math.max(nowNanos, sinceNanos + FIRST_WARNING_NANOS) : warnNanos;
+            Obstacle before = obstacles.put(address, new Obstacle(cause, failure));
+            if (isWaiting() && failure == Failure.REJECTED && (before == null || before.failure() != failure)) {
+                logNanos = Math.max(nowNanos, sinceNanos + NOTICE_NANOS);
             }
         }
     }
@@ -69,15 +95,26 @@ final class SeedObstacles {
     }
 
     long nextWakeNanos() {
-        return warnNanos;
+        return logNanos;
     }
 
-    boolean takeWarningDue(long nowNanos) {
-        if (nowNanos < warnNanos) {
-            return false;
+    /** Logs the wait if a line is due. */
+    void logIfDue(long nowNanos, SeedCore.Actions actions) {
+        if (nowNanos < logNanos) {
+            return;
         }
-        warnNanos = nowNanos + WARN_EVERY_NANOS;
-        return true;
+        boolean rejected = obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == Failure.REJECTED);
+        boolean slow = obstacles.size() < seeds.size()
+                || obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == Failure.SLOW);
+        long waitedNanos = nowNanos - sinceNanos;
+        if (rejected || waitedNanos >= (slow ? SLOW_PATIENCE_NANOS : PATIENCE_NANOS)) {
+            intervalNanos = WarningBackoff.nextIntervalNanos(intervalNanos);
+            logNanos = nowNanos + intervalNanos;
+            actions.warn(description(nowNanos));
+        } else {
+            logNanos = sinceNanos + (waitedNanos < PATIENCE_NANOS ? PATIENCE_NANOS : SLOW_PATIENCE_NANOS);
+            actions.inform(description(nowNanos));
+        }
     }
 
     /** Returns the reasons if every seed refuses this node. */

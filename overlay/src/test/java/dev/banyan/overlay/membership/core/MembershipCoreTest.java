@@ -75,7 +75,10 @@ class MembershipCoreTest {
     void aNodeWithSeedsAsksThemAndFoundsNothing() {
         assertThat(core.started(0)).containsExactly(new MembershipEffect.Probe(List.of("s1:1", "s2:1")));
         core.treeChanged("g", new TreeEvent.RootChanged(SELF));
-        assertThat(pass(3600)).hasOnlyElementsOfType(MembershipEffect.Warn.class);
+        // After 30 s, and then at doubling intervals.
+        assertThat(pass(3600))
+                .hasOnlyElementsOfType(MembershipEffect.Warn.class)
+                .hasSize(6);
     }
 
     @Test
@@ -105,11 +108,11 @@ class MembershipCoreTest {
     }
 
     @Test
-    void aNodeWhoseSeedsAreGoneSaysSoAgainAndAgain() {
+    void aNodeWhoseSeedsAreGoneWarnsAtDoublingIntervals() {
         core.started(0);
         List<MembershipEffect> said = pass(100);
         assertThat(said)
-                .hasSize(3)
+                .hasSize(2)
                 .first()
                 .satisfies(first -> assertThat(((MembershipEffect.Warn) first).message())
                         .contains("self", "30 s", "[s1:1, s2:1]", "banyan.seed-nodes"));

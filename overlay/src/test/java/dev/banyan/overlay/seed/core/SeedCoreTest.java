@@ -25,6 +25,7 @@ class SeedCoreTest {
     private final List<Request> requests = new ArrayList<>();
     private final List<SeedMessage> responses = new ArrayList<>();
     private final List<List<NodeId>> introductions = new ArrayList<>();
+    private final List<String> notices = new ArrayList<>();
     private final List<String> warnings = new ArrayList<>();
     private final List<List<SeedAddress>> saved = new ArrayList<>();
     private final Cluster cluster = new Cluster();
@@ -46,7 +47,7 @@ class SeedCoreTest {
         assertThat(requests)
                 .anyMatch(r -> r.nanos() >= 570 * SECOND && r.seed().name().isEmpty());
         assertThat(introductions).isEmpty();
-        assertThat(warnings).hasSize(20).allMatch(text -> text.contains("s:1: connection refused"));
+        assertThat(warnings).hasSize(4).allMatch(text -> text.contains("s:1: connection refused"));
     }
 
     @Test
@@ -148,7 +149,54 @@ class SeedCoreTest {
 
         assertThat(cluster.hasEdges).isFalse();
         assertThat(core.refusal()).contains("s:1: upgrade old-1 first");
+        assertThat(notices).singleElement().asString().contains("old-1");
+        // A core node that is starting responds in the same way.
+        assertThat(warnings).isEmpty();
+
+        run(core, 27);
         assertThat(warnings).singleElement().asString().contains("old-1");
+    }
+
+    @Test
+    void aSeedThatStartsLateCausesNoWarning() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        core.unreachable(now, "s:1", "connection refused", false);
+        run(core, 25);
+        answer(core, requests.size() - 1, List.of(edge(5)));
+        core.treeChanged(now, GROUP, new TreeEvent.RootChanged(edge(5)));
+        run(core, 60);
+
+        assertThat(notices).singleElement().asString().contains("s:1: connection refused");
+        assertThat(warnings).isEmpty();
+    }
+
+    @Test
+    void seedsThatAreAllDownCauseAWarningAfterHalfAMinute() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        core.unreachable(now, "s:1", "connection refused", false);
+        run(core, 30);
+
+        assertThat(warnings).singleElement().asString().contains("check that banyan.edge-seeds");
+    }
+
+    @Test
+    void slowSeedsCauseAWarningOnlyAfterTwoMinutes() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        core.unreachable(now, "s:1", "no response within 5 s", false);
+        run(core, 119);
+        assertThat(warnings).isEmpty();
+
+        run(core, 1);
+        assertThat(warnings).hasSize(1);
+    }
+
+    @Test
+    void aRejectedCertificateCausesAWarningWithinSeconds() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        core.unreachable(now, "s:1", "untrusted certificate", true);
+        run(core, 3);
+
+        assertThat(warnings).singleElement().asString().contains("s:1: untrusted certificate");
     }
 
     @Test
@@ -230,6 +278,11 @@ class SeedCoreTest {
             @Override
             public void remember(List<SeedAddress> addresses) {
                 saved.add(addresses);
+            }
+
+            @Override
+            public void inform(String message) {
+                notices.add(message);
             }
 
             @Override
