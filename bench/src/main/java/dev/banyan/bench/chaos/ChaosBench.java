@@ -62,7 +62,9 @@ public final class ChaosBench {
                         new RunDirectory(places.directory(), "chaos", places.keep(), facilities.namespaces());
                 PartFleet parts = new PartFleet(directory.root())) {
             Testbed testbed = facilities.testbed(directory.directory("probe"));
-            facilities.unavailable().forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));
+            facilities
+                    .unavailable()
+                    .forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));
             watcher.note("seed " + options.seed() + "; the logs are in " + directory.directory("logs")
                     + (places.keep() ? "" : " until the run ends"));
             PartProcess run = parts.startUntuned(
@@ -106,11 +108,13 @@ public final class ChaosBench {
 
     private static Build probe(Optional<Path> directory) {
         try {
-            Installation installation = directory.isPresent() ? Installation.in(directory.get()) : Installation.present();
+            Installation installation =
+                    directory.isPresent() ? Installation.in(directory.get()) : Installation.present();
             Build build = Build.probe(installation.banyan());
             if (!build.features().contains(Feature.JOIN)) {
-                throw new BenchException("the build in " + directory.map(Path::toString).orElse("this installation")
-                        + " has no 'banyan join', with which the nodes are set up; use a later build");
+                throw new BenchException(
+                        "the build in " + directory.map(Path::toString).orElse("this installation")
+                                + " has no 'banyan join', with which the nodes are set up; use a later build");
             }
             return build;
         } catch (IOException e) {

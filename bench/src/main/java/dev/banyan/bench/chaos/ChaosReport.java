@@ -70,10 +70,12 @@ public record ChaosReport(
         faults.stream()
                 .filter(fault -> fault.notRun() != null)
                 .forEach(fault -> lines.add("not run: " + fault.name() + ": " + fault.notRun()));
-        usage.forEach(each -> lines.add(each.node() + " " + each.resource() + " by sixth of the run: " + each.medians()));
-        lines.add(convergedSeconds == null
-                ? "the nodes did not converge"
-                : "converged " + Format.seconds(convergedSeconds) + " after the faults");
+        usage.forEach(
+                each -> lines.add(each.node() + " " + each.resource() + " by sixth of the run: " + each.medians()));
+        lines.add(
+                convergedSeconds == null
+                        ? "the nodes did not converge"
+                        : "converged " + Format.seconds(convergedSeconds) + " after the faults");
         lines.add("logs: " + Format.count(logs.warnings(), "warning", "warnings") + ", "
                 + Format.count(logs.errors(), "error", "errors"));
         if (directory != null) {
@@ -87,12 +89,18 @@ public record ChaosReport(
 
     private static void describe(Violation violation, List<String> lines) {
         lines.add("");
-        lines.add("VIOLATION of " + violation.promise() + " (" + violation.promise().text() + ")");
+        lines.add("VIOLATION of " + violation.promise() + " ("
+                + violation.promise().text() + ")");
         lines.add(violation.summary());
         violation
                 .history()
                 .forEach(step -> lines.add(String.format(
-                        Locale.ROOT, "  %7.1f to %7.1f s  %-8s %s", step.start(), step.end(), step.node(), step.text())));
+                        Locale.ROOT,
+                        "  %7.1f to %7.1f s  %-8s %s",
+                        step.start(),
+                        step.end(),
+                        step.node(),
+                        step.text())));
     }
 
     /** Returns one line that says whether the promises held. */
@@ -107,7 +115,8 @@ public record ChaosReport(
                 .filter(promise -> promise.checks() == 0)
                 .map(promise -> promise.id().toString())
                 .toList();
-        return "no violation in " + promises.stream().mapToLong(Verdict.Tally::checks).sum() + " checks"
+        return "no violation in "
+                + promises.stream().mapToLong(Verdict.Tally::checks).sum() + " checks"
                 + (untested.isEmpty() ? "" : "; this run did not test " + String.join(", ", untested));
     }
 }

@@ -142,7 +142,10 @@ final class Facilities implements AutoCloseable {
             return library;
         }
         try (Stream<Path> multiarch = Files.list(Path.of("/usr/lib"))) {
-            library = Stream.concat(Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib").map(Path::of), multiarch)
+            library = Stream.concat(
+                            Stream.of("/usr/lib", "/usr/lib64", "/usr/local/lib")
+                                    .map(Path::of),
+                            multiarch)
                     .map(directory -> directory.resolve(CLOCK_LIBRARY))
                     .filter(Files::isRegularFile)
                     .map(Path::toString)

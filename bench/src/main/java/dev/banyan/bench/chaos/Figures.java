@@ -30,7 +30,8 @@ final class Figures {
     static List<ChaosReport.Workload> workloads(History history, Set<Feature> features) {
         List<ChaosReport.Workload> workloads = new ArrayList<>();
         for (Feature feature : features.stream().sorted().toList()) {
-            List<Event<Operation>> all = history.all(Operation.class, event -> event.fact().feature() == feature);
+            List<Event<Operation>> all =
+                    history.all(Operation.class, event -> event.fact().feature() == feature);
             List<Long> millis = all.stream()
                     .filter(Figures::hasLatency)
                     .map(event -> event.end() - event.start())
@@ -38,7 +39,9 @@ final class Figures {
             workloads.add(new ChaosReport.Workload(
                     feature.toString(),
                     all.size(),
-                    all.stream().filter(event -> event.fact().result().succeeded()).count(),
+                    all.stream()
+                            .filter(event -> event.fact().result().succeeded())
+                            .count(),
                     median(millis),
                     millis.stream().mapToLong(Long::longValue).max().orElse(0)));
         }
@@ -49,9 +52,12 @@ final class Figures {
     static List<ChaosReport.Fault> faults(History history, Set<FaultKind> wanted, Map<FaultKind, String> unavailable) {
         List<ChaosReport.Fault> faults = new ArrayList<>();
         for (FaultKind kind : wanted.stream().sorted().toList()) {
-            int count = history.all(Incident.Fault.class, fault -> fault.fact().kind() == kind).size();
+            int count = history.all(Incident.Fault.class, fault -> fault.fact().kind() == kind)
+                    .size();
             faults.add(new ChaosReport.Fault(
-                    kind.toString(), count, count > 0 ? null : unavailable.getOrDefault(kind, "the run was too short")));
+                    kind.toString(),
+                    count,
+                    count > 0 ? null : unavailable.getOrDefault(kind, "the run was too short")));
         }
         return faults;
     }
@@ -61,7 +67,8 @@ final class Figures {
         history.byNode(Observation.Usage.class).forEach((node, samples) -> {
             for (Observation.Resource resource : Observation.Resource.values()) {
                 List<Long> amounts = samples.stream()
-                        .flatMap(sample -> Stream.ofNullable(sample.fact().amounts().get(resource)))
+                        .flatMap(sample ->
+                                Stream.ofNullable(sample.fact().amounts().get(resource)))
                         .toList();
                 if (amounts.size() >= USAGE_PARTS) {
                     usage.add(new ChaosReport.Usage(
@@ -69,7 +76,8 @@ final class Figures {
                             resource.name().toLowerCase(Locale.ROOT).replace('_', '-'),
                             IntStream.range(0, USAGE_PARTS)
                                     .mapToObj(part -> median(amounts.subList(
-                                            part * amounts.size() / USAGE_PARTS, (part + 1) * amounts.size() / USAGE_PARTS)))
+                                            part * amounts.size() / USAGE_PARTS,
+                                            (part + 1) * amounts.size() / USAGE_PARTS)))
                                     .toList()));
                 }
             }

@@ -34,7 +34,8 @@ final class Timeline {
 
     /** Returns an HTML page with the timeline, the plots and the text report. */
     static String page(History history, ChaosReport report, String command) {
-        Lanes lanes = new Lanes("Faults and operations", TIME.label(), List.of("succeeded", "failed", "fault", "violation"));
+        Lanes lanes =
+                new Lanes("Faults and operations", TIME.label(), List.of("succeeded", "failed", "fault", "violation"));
         for (String node : history.nodes()) {
             history.all(Incident.Fault.class, fault -> fault.fact().nodes().contains(node))
                     .forEach(fault -> add(lanes, node, 2, fault));
@@ -63,7 +64,12 @@ final class Timeline {
     }
 
     private static void add(Lanes lanes, String lane, int colour, Event<?> event) {
-        lanes.add(lane, colour, event.start() / 1e3, event.end() / 1e3, (event.node() + " " + event.fact().text()).strip());
+        lanes.add(
+                lane,
+                colour,
+                event.start() / 1e3,
+                event.end() / 1e3,
+                (event.node() + " " + event.fact().text()).strip());
     }
 
     private static List<Event<Operation>> operations(History history, Feature feature) {

@@ -92,7 +92,8 @@ final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport
     @Option(
             names = "--upgrade-from",
             paramLabel = "DIR",
-            description = "Start the nodes with the build in this directory, and upgrade them one by one during the run.")
+            description =
+                    "Start the nodes with the build in this directory, and upgrade them one by one during the run.")
     private @Nullable Path upgradeFrom;
 
     @Option(
@@ -120,7 +121,8 @@ final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport
     ChaosOptions options() {
         RunFiles.requireUsable(directory, html);
         if (upgradeFrom != null && steady > 0) {
-            throw new IllegalArgumentException("--upgrade-from restarts every node; omit --steady, which was " + steady);
+            throw new IllegalArgumentException(
+                    "--upgrade-from restarts every node; omit --steady, which was " + steady);
         }
         return new ChaosOptions(
                 seed,

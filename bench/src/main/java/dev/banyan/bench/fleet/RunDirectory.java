@@ -46,7 +46,8 @@ public final class RunDirectory implements AutoCloseable {
      */
     public RunDirectory(Path parent, String benchmark, boolean keep, List<String> namespaces) {
         try {
-            root = Files.createTempDirectory(parent, "banyan-" + benchmark + "-").toRealPath();
+            root = Files.createTempDirectory(parent, "banyan-" + benchmark + "-")
+                    .toRealPath();
             List<String> command = new ArrayList<>();
             // In a session of its own, it survives a SIGKILL of the whole process group.
             Programs.find("setsid").ifPresent(setsid -> command.add(setsid.toString()));

@@ -9,7 +9,8 @@ public final class Tether {
      * The shell becomes the program, so that the number of the process stays. Beside it a process reads the pipe from whoever started it, and ends
      * the program when the pipe ends.
      */
-    private static final String UNTIL_PIPE_ENDS = "exec 3<&0; { cat <&3 && kill -9 $$; } 2>/dev/null & exec \"$@\" 3<&- </dev/null";
+    private static final String UNTIL_PIPE_ENDS =
+            "exec 3<&0; { cat <&3 && kill -9 $$; } 2>/dev/null & exec \"$@\" 3<&- </dev/null";
 
     private Tether() {}
 

@@ -43,7 +43,11 @@ class ChaosEndedFromOutsideTest {
             List<ProcessHandle> processes = run.descendants().toList();
             assertThat(processes).as("the run's processes").isNotEmpty();
 
-            assertThat(killed ? run.toHandle().destroyForcibly() : run.toHandle().destroy()).isTrue();
+            assertThat(
+                            killed
+                                    ? run.toHandle().destroyForcibly()
+                                    : run.toHandle().destroy())
+                    .isTrue();
 
             await().atMost(SOON).untilAsserted(() -> {
                 assertThat(processes).noneMatch(ProcessHandle::isAlive);

@@ -13,7 +13,8 @@ import picocli.CommandLine;
 
 class ChaosBenchCommandTest {
     private static ChaosOptions options(String... arguments) {
-        ChaosBenchCommand command = new ChaosBenchCommand(RecordedConsole.piped().console());
+        ChaosBenchCommand command =
+                new ChaosBenchCommand(RecordedConsole.piped().console());
         new CommandLine(command).parseArgs(arguments);
         return command.options();
     }

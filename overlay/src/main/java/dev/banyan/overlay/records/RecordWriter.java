@@ -37,7 +37,8 @@ final class RecordWriter {
 
     /** Tries all unsaved changes. One that fails does not hold back the others. */
     void flush() {
-        for (Iterator<Map.Entry<RecordId, Optional<DurableRecord>>> changes = unsaved.entrySet().iterator();
+        for (Iterator<Map.Entry<RecordId, Optional<DurableRecord>>> changes =
+                        unsaved.entrySet().iterator();
                 changes.hasNext(); ) {
             Map.Entry<RecordId, Optional<DurableRecord>> change = changes.next();
             try {

@@ -57,7 +57,8 @@ final class MessageDatabase implements AutoCloseable {
     """;
 
     /** Version 2 adds the checksums, because SQLite has none. The chunks of version 1 stay without. */
-    private static final String ADD_CHECKSUMS = "ALTER TABLE chunks ADD COLUMN checksum INTEGER; PRAGMA user_version = 2";
+    private static final String ADD_CHECKSUMS =
+            "ALTER TABLE chunks ADD COLUMN checksum INTEGER; PRAGMA user_version = 2";
 
     private static final String CHUNKS = "SELECT id, stream, first, last, micros, stored, length(content) FROM chunks ";
 

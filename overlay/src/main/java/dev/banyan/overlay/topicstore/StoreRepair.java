@@ -104,9 +104,7 @@ final class StoreRepair {
         Hole hole = holes.poll();
         if (hole == null) {
             store.access(
-                    database -> database.copied(peer, listedAfter, revision),
-                    this::list,
-                    cause -> pause(this::resume));
+                    database -> database.copied(peer, listedAfter, revision), this::list, cause -> pause(this::resume));
             return;
         }
         client.ask(

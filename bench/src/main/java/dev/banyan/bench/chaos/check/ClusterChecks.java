@@ -48,7 +48,9 @@ final class ClusterChecks {
     }
 
     private boolean wasRevoked(Event<?> stop) {
-        return history.last(Revoked.class, revoke -> revoke.fact().name().equals(stop.node()) && revoke.start() <= stop.end())
+        return history.last(
+                        Revoked.class,
+                        revoke -> revoke.fact().name().equals(stop.node()) && revoke.start() <= stop.end())
                 .isPresent();
     }
 
@@ -76,7 +78,8 @@ final class ClusterChecks {
         }
         if (revoke.fact().everywhere()) {
             WriteOrder order = new WriteOrder(history);
-            for (Event<Read> read : history.all(Read.class, event -> event.node().equals(name))) {
+            for (Event<Read> read :
+                    history.all(Read.class, event -> event.node().equals(name))) {
                 order.write(read.fact().name(), read.fact().copy().version())
                         .ifPresent(write -> findings.always(
                                 Promise.M3,
@@ -97,8 +100,8 @@ final class ClusterChecks {
         findings.always(
                 Promise.L1,
                 operations.stream()
-                        .anyMatch(event ->
-                                event.start() < healedAt && event.fact().result().succeeded()),
+                        .anyMatch(event -> event.start() < healedAt
+                                && event.fact().result().succeeded()),
                 () -> "the workload " + feature + " made no progress in " + operations.size() + " attempts",
                 last.stream().toArray(Event<?>[]::new));
     }

@@ -35,7 +35,8 @@ final class DeploymentChecks {
     DeploymentChecks(History history, Findings findings) {
         this.history = history;
         this.findings = findings;
-        history.all(Deployed.class).forEach(event -> deployments.put(event.fact().version(), event));
+        history.all(Deployed.class)
+                .forEach(event -> deployments.put(event.fact().version(), event));
         reads = history.byNode(Read.class);
         hooks = history.byNode(HookRan.class);
     }
@@ -48,9 +49,11 @@ final class DeploymentChecks {
 
     private void run(String name) {
         history.all(HookRan.class, hook -> hook.fact().name().equals(name))
-                .forEach(hook -> versionsById.putIfAbsent(hook.fact().digest(), hook.fact().version()));
+                .forEach(hook -> versionsById.putIfAbsent(
+                        hook.fact().digest(), hook.fact().version()));
         history.nodes().forEach(node -> selected(name, node));
-        for (Event<Deployed> deploy : history.all(Deployed.class, event -> event.fact().result().succeeded())) {
+        for (Event<Deployed> deploy :
+                history.all(Deployed.class, event -> event.fact().result().succeeded())) {
             Deployed fact = deploy.fact();
             findings.always(
                     Promise.X1,
@@ -59,15 +62,14 @@ final class DeploymentChecks {
                     deploy);
             fact.current().forEach(member -> current(deploy, name, member, fact.version()));
         }
-        for (Event<RolledBack> rollback : history.all(RolledBack.class, event -> event.fact().result().succeeded())) {
+        for (Event<RolledBack> rollback :
+                history.all(RolledBack.class, event -> event.fact().result().succeeded())) {
             findings.always(
                     Promise.X1,
                     rollback.fact().finished(),
                     () -> "rollback exited with 0, although its report does not show success",
                     rollback);
-            rollback.fact()
-                    .current()
-                    .forEach((member, id) -> current(rollback, name, member, version(id)));
+            rollback.fact().current().forEach((member, id) -> current(rollback, name, member, version(id)));
         }
         converges(name);
     }
@@ -98,8 +100,9 @@ final class DeploymentChecks {
     private void current(Event<?> command, String name, String member, int version) {
         Optional<Event<Read>> before =
                 reads(name, member).filter(read -> read.end() < command.start()).reduce((a, b) -> b);
-        Optional<Event<Read>> after =
-                reads(name, member).filter(read -> read.start() >= command.end()).findFirst();
+        Optional<Event<Read>> after = reads(name, member)
+                .filter(read -> read.start() >= command.end())
+                .findFirst();
         if (after.isEmpty()) {
             return;
         }
@@ -115,7 +118,8 @@ final class DeploymentChecks {
         findings.always(
                 Promise.D2,
                 held && runs.stream().anyMatch(hook -> hook.start() <= to),
-                () -> member + " was reported as current, but " + (held ? "its hook has not run" : "has another version"),
+                () -> member + " was reported as current, but "
+                        + (held ? "its hook has not run" : "has another version"),
                 command,
                 after.get());
     }
@@ -123,12 +127,17 @@ final class DeploymentChecks {
     private void converges(String name) {
         long healedAt = history.healedAt();
         List<Event<Rollout>> views = history.nodes().stream()
-                .flatMap(node -> history.last(Rollout.class, view -> view.node().equals(node) && view.start() >= healedAt).stream())
+                .flatMap(node ->
+                        history
+                                .last(Rollout.class, view -> view.node().equals(node) && view.start() >= healedAt)
+                                .stream())
                 .toList();
         if (views.isEmpty()) {
             return;
         }
-        boolean deployed = !history.all(Deployed.class, deploy -> deploy.fact().result().succeeded()).isEmpty();
+        boolean deployed = !history.all(
+                        Deployed.class, deploy -> deploy.fact().result().succeeded())
+                .isEmpty();
         Event<Rollout> first = views.get(0);
         for (Event<Rollout> view : views) {
             findings.eventually(
@@ -152,9 +161,7 @@ final class DeploymentChecks {
         String name = view.fact().name();
         Optional<Event<Read>> read = reads(name, member).reduce((a, b) -> b);
         boolean truthful = !target.state().equals("CURRENT")
-                || (read.isPresent()
-                        && read.get().fact().copy().version()
-                                == version(target.versionId()));
+                || (read.isPresent() && read.get().fact().copy().version() == version(target.versionId()));
         findings.eventually(
                 Promise.D3,
                 !history.nodes().contains(member) || (truthful && !UNSETTLED.contains(target.state())),

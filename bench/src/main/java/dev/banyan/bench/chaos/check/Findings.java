@@ -103,7 +103,10 @@ final class Findings {
                 .distinct()
                 .sorted(Comparator.comparingLong(Event::start))
                 .map(event -> new Violation.Step(
-                        event.start() / 1e3, event.end() / 1e3, event.node(), event.fact().text()))
+                        event.start() / 1e3,
+                        event.end() / 1e3,
+                        event.node(),
+                        event.fact().text()))
                 .toList();
     }
 }

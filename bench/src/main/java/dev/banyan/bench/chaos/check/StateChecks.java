@@ -26,7 +26,10 @@ final class StateChecks {
     void run() {
         history.byNode(Table.class).values().forEach(this::monotonic);
         for (String writer : history.nodes()) {
-            history.last(Put.class, put -> put.node().equals(writer) && put.fact().result().succeeded())
+            history.last(
+                            Put.class,
+                            put -> put.node().equals(writer)
+                                    && put.fact().result().succeeded())
                     .filter(put -> !history.stopped(writer, put.start(), Long.MAX_VALUE))
                     .ifPresent(this::converges);
         }
@@ -44,7 +47,8 @@ final class StateChecks {
                         Promise.S1,
                         written
                                 && (before == null
-                                        || !isOlder(value, before.fact().values().getOrDefault(member, value))
+                                        || !isOlder(
+                                                value, before.fact().values().getOrDefault(member, value))
                                         || history.stopped(read.node(), before.start(), read.end())),
                         () -> read.node() + " has " + (written ? "returned to the older" : "the unwritten") + " value "
                                 + value + " of " + member,
@@ -62,7 +66,8 @@ final class StateChecks {
 
     private void converges(Event<Put> put) {
         for (String reader : history.nodes()) {
-            Optional<Event<Table>> read = history.last(Table.class, event -> event.node().equals(reader));
+            Optional<Event<Table>> read =
+                    history.last(Table.class, event -> event.node().equals(reader));
             findings.eventually(
                     Promise.S2,
                     read.map(event -> event.fact().values().get(put.node()))
@@ -92,7 +97,8 @@ final class StateChecks {
                 findings.always(
                         Promise.Q1,
                         before == null || history.stopped(node, before.start(), run.end()),
-                        () -> "the responder on " + node + " ran twice for " + run.fact().question(),
+                        () -> "the responder on " + node + " ran twice for "
+                                + run.fact().question(),
                         before == null ? run : before,
                         run);
             }

@@ -38,9 +38,11 @@ final class Subscriber {
         for (Event<Delivered> event : history.all(Delivered.class)) {
             Subscriber subscriber = find(byId, event.fact().id());
             subscriber.deliveries.add(event);
-            subscriber.messages.add(new Message(event.fact().batch(), event.fact().index()));
+            subscriber.messages.add(
+                    new Message(event.fact().batch(), event.fact().index()));
         }
-        history.all(Gap.class).forEach(event -> find(byId, event.fact().id()).gaps.add(event.fact()));
+        history.all(Gap.class)
+                .forEach(event -> find(byId, event.fact().id()).gaps.add(event.fact()));
         history.all(Notified.class)
                 .forEach(event -> find(byId, event.fact().id()).notices.add(event));
         return List.copyOf(byId.values());

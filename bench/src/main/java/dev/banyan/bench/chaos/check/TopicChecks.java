@@ -48,7 +48,8 @@ final class TopicChecks {
         this.findings = findings;
         subscribers = Subscriber.of(history);
         history.all(Delivered.class)
-                .forEach(event -> publishers.put(event.fact().batch(), event.fact().publisher()));
+                .forEach(event ->
+                        publishers.put(event.fact().batch(), event.fact().publisher()));
         identified = new HashSet<>(publishers.values());
         upgradedAt = history.upgradedAt();
     }

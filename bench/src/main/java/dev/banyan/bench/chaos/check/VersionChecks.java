@@ -61,7 +61,8 @@ final class VersionChecks {
         }
         newest.values().forEach(this::converges);
         history.all(Sent.class).forEach(this::exitCode);
-        for (Event<Pushed> push : history.all(Pushed.class, event -> event.fact().result().succeeded())) {
+        for (Event<Pushed> push :
+                history.all(Pushed.class, event -> event.fact().result().succeeded())) {
             findings.always(
                     Promise.X1,
                     push.fact().failed() == 0 && !push.fact().confirmed().isEmpty(),
@@ -79,7 +80,8 @@ final class VersionChecks {
             findings.always(
                     event.fact() instanceof Pulled ? Promise.I1 : Promise.F1,
                     copy.defects().stream().allMatch(defect -> corrupted.contains(event.node() + defect.file())),
-                    () -> event.node() + " has a damaged copy of " + event.fact().name() + ": " + copy,
+                    () -> event.node() + " has a damaged copy of "
+                            + event.fact().name() + ": " + copy,
                     event);
         }
     }
@@ -157,7 +159,8 @@ final class VersionChecks {
                 continue;
             }
             List<Event<Held>> events = heldAt(place);
-            Optional<Event<Held>> last = events.isEmpty() ? Optional.empty() : Optional.of(events.get(events.size() - 1));
+            Optional<Event<Held>> last =
+                    events.isEmpty() ? Optional.empty() : Optional.of(events.get(events.size() - 1));
             findings.eventually(
                     image ? Promise.I3 : Promise.F5,
                     last.isPresent()
@@ -175,7 +178,9 @@ final class VersionChecks {
         if (sent.result().succeeded()) {
             findings.always(
                     Promise.X1,
-                    sent.members() > 0 && sent.verified() == sent.members() && sent.verified() <= history.nodes().size(),
+                    sent.members() > 0
+                            && sent.verified() == sent.members()
+                            && sent.verified() <= history.nodes().size(),
                     () -> "send exited with 0, but " + sent.verified() + " of " + sent.members() + " members verified "
                             + sent.name(),
                     send);

@@ -21,10 +21,11 @@ final class WriteOrder {
         history.all(Write.class)
                 .forEach(write ->
                         writes.put(new Key(write.fact().name(), write.fact().version()), write));
-        firstClockJump = history.all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.CLOCK_JUMP).stream()
-                .mapToLong(Event::start)
-                .min()
-                .orElse(Long.MAX_VALUE);
+        firstClockJump =
+                history.all(Incident.Fault.class, fault -> fault.fact().kind() == FaultKind.CLOCK_JUMP).stream()
+                        .mapToLong(Event::start)
+                        .min()
+                        .orElse(Long.MAX_VALUE);
     }
 
     Optional<Event<Write>> write(String name, int version) {

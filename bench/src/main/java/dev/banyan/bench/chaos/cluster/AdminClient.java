@@ -66,7 +66,8 @@ public final class AdminClient {
      * @throws IOException if no complete response arrives
      */
     public HttpResponse<byte[]> pull(String path, String accept) throws IOException {
-        HttpRequest request = request(host.mirrorPort(), path).header("Accept", accept).build();
+        HttpRequest request =
+                request(host.mirrorPort(), path).header("Accept", accept).build();
         return await(HTTP.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray()));
     }
 

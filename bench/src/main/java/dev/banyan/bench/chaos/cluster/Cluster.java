@@ -67,7 +67,8 @@ public final class Cluster {
      *
      * @param smallTables whether the limits of the nodes' histories are lowered, so that they are reached in 20 minutes
      */
-    public Cluster(Testbed testbed, Build build, boolean smallTables, Path directory, Recorder recorder) throws IOException {
+    public Cluster(Testbed testbed, Build build, boolean smallTables, Path directory, Recorder recorder)
+            throws IOException {
         this.smallTables = smallTables;
         this.testbed = testbed;
         this.build = build;
@@ -198,7 +199,8 @@ public final class Cluster {
     private Reply enrol(Node node, List<String> command, List<String> labels) {
         Host host = node.host();
         List<String> words = new ArrayList<>(command);
-        words.addAll(List.of("--name", node.name(), "--directory", node.directory().toString()));
+        words.addAll(
+                List.of("--name", node.name(), "--directory", node.directory().toString()));
         words.addAll(List.of("--address", host.address() + ":" + host.linkPort()));
         words.addAll(List.of("--label", "site=site-" + siteOf(hosts().indexOf(host))));
         labels.forEach(label -> words.addAll(List.of("--label", label)));

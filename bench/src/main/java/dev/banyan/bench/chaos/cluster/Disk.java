@@ -16,7 +16,8 @@ import java.util.concurrent.locks.ReentrantLock;
  */
 public final class Disk {
     /** The programs that a file system needs. */
-    public static final List<String> PROGRAMS = List.of("mkfs.ext4", "mount", "umount", "mountpoint", "fallocate", "xfs_io");
+    public static final List<String> PROGRAMS =
+            List.of("mkfs.ext4", "mount", "umount", "mountpoint", "fallocate", "xfs_io");
 
     /** A node makes no patches unless 1 GiB is free. */
     private static final long SIZE_BYTES = 2L << 30;
@@ -31,7 +32,8 @@ public final class Disk {
     private static final String SHUT_DOWN = MOUNTED + "xfs_io -x -c shutdown \"$1\"";
 
     /** The first call leaves the blocks that ext4 reserves for delayed writes. */
-    private static final String FILL = MOUNTED + "cd \"$1\" && { fallocate -l " + SIZE_BYTES + " ballast; cat /dev/zero >>ballast; test -s ballast; }";
+    private static final String FILL = MOUNTED + "cd \"$1\" && { fallocate -l " + SIZE_BYTES
+            + " ballast; cat /dev/zero >>ballast; test -s ballast; }";
 
     /** A hook of the killed node can still have a file open. */
     private static final String UNMOUNT =

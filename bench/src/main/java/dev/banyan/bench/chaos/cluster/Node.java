@@ -50,7 +50,11 @@ public final class Node {
      * @param logs receives the output of the nodes and their hooks
      * @param scratch a directory for other files that no fault affects
      */
-    record Environment(Path logs, Path scratch, Recorder recorder, @Nullable String clockLibrary) {}
+    record Environment(
+            Path logs,
+            Path scratch,
+            Recorder recorder,
+            @Nullable String clockLibrary) {}
 
     Node(String name, Host host, Disk disk, Build build, Environment environment) {
         this.name = name;
@@ -134,7 +138,8 @@ public final class Node {
             kill(Cause.UNEXPECTED);
         }
         ProcessBuilder builder = Commands.builder(
-                        host.run(build.command(List.of("node", "--config", config().toString()))), environment.scratch())
+                        host.run(build.command(List.of("node", "--config", config().toString()))),
+                        environment.scratch())
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
         try {

@@ -83,7 +83,9 @@ public final class FaultInjector {
                 jumpClock(
                         nodes.get(0),
                         length,
-                        CLOCK_OFFSETS.get(random.nextInt(CLOCK_OFFSETS.size())).multipliedBy(random.nextBoolean() ? 1 : -1));
+                        CLOCK_OFFSETS
+                                .get(random.nextInt(CLOCK_OFFSETS.size()))
+                                .multipliedBy(random.nextBoolean() ? 1 : -1));
         };
     }
 

@@ -58,8 +58,9 @@ public final class History {
     /** Returns the events of a type by node. */
     public <F extends Fact> Map<String, List<Event<F>>> byNode(Class<F> type) {
         Map<String, List<Event<F>>> groups = new LinkedHashMap<>();
-        all(type).forEach(event -> groups.computeIfAbsent(event.node(), node -> new ArrayList<>())
-                .add(event));
+        all(type)
+                .forEach(event -> groups.computeIfAbsent(event.node(), node -> new ArrayList<>())
+                        .add(event));
         return groups;
     }
 

@@ -79,7 +79,13 @@ public sealed interface Operation extends Fact {
      * @param current the members that the command reports as current
      */
     record Deployed(
-            String name, int version, String selector, List<String> targets, boolean broken, Result result, List<String> current)
+            String name,
+            int version,
+            String selector,
+            List<String> targets,
+            boolean broken,
+            Result result,
+            List<String> current)
             implements Operation {
         @Override
         public Feature feature() {
@@ -181,8 +187,7 @@ public sealed interface Operation extends Fact {
      *
      * @param others the members that the result names as having no response
      */
-    record Asked(String question, Result result, Map<String, String> answers, Set<String> others)
-            implements Operation {
+    record Asked(String question, Result result, Map<String, String> answers, Set<String> others) implements Operation {
         @Override
         public Feature feature() {
             return Feature.QUERY;

@@ -64,8 +64,8 @@ final class Administrator implements Workload {
         Node issuer = clients.cluster().issuer();
         long start = clients.recorder().now();
         Reply reply = clients.command(issuer, "revoke", guest.name(), "--timeout", "15s", "--json");
-        boolean everywhere =
-                reply.json().path("confirmed").asInt() >= clients.cluster().nodes().size() - 1;
+        boolean everywhere = reply.json().path("confirmed").asInt()
+                >= clients.cluster().nodes().size() - 1;
         clients.recorder().add(start, issuer.name(), new Operation.Revoked(guest.name(), reply.result(), everywhere));
         return reply.result().succeeded();
     }

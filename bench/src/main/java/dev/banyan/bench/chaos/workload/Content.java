@@ -103,7 +103,8 @@ record Content(String name, int bytes, boolean directory) {
     private Copy judge(byte[] data, String identity) {
         int version = versionOf(data);
         return new Copy(
-                version, version == Copy.UNKNOWN ? List.of(unlabelled(data)) : defects(name, file(version), data, identity));
+                version,
+                version == Copy.UNKNOWN ? List.of(unlabelled(data)) : defects(name, file(version), data, identity));
     }
 
     /** Reads a file or directory as an application would, and compares it with the version that it claims to be. */
@@ -134,14 +135,17 @@ record Content(String name, int bytes, boolean directory) {
         }
         Map<String, byte[]> expected = tree(version);
         TreeSet<String> found = new TreeSet<>();
-        StoredFiles.below(root).keySet().forEach(file -> found.add(root.relativize(file).toString()));
+        StoredFiles.below(root)
+                .keySet()
+                .forEach(file -> found.add(root.relativize(file).toString()));
         if (!found.equals(expected.keySet())) {
             return new Copy(version, List.of(new Copy.Defect("it has the files " + found, "")));
         }
         List<Copy.Defect> defects = new ArrayList<>();
         for (Map.Entry<String, byte[]> entry : expected.entrySet()) {
             Path file = root.resolve(entry.getKey());
-            defects.addAll(defects(entry.getKey(), entry.getValue(), Files.readAllBytes(file), StoredFiles.identity(file)));
+            defects.addAll(
+                    defects(entry.getKey(), entry.getValue(), Files.readAllBytes(file), StoredFiles.identity(file)));
         }
         return new Copy(version, defects);
     }

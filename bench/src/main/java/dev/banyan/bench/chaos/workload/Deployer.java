@@ -68,7 +68,8 @@ final class Deployer implements Workload {
         Path path = sources.add(SHOP.write(sources.directory(), ++version));
         String batch = clients.oneOf(List.of("50%", "100%"));
         long start = clients.recorder().now();
-        Reply reply = clients.command(deployer,
+        Reply reply = clients.command(
+                deployer,
                 "deploy",
                 path.toString(),
                 "--name",
@@ -100,7 +101,15 @@ final class Deployer implements Workload {
         Reply reply = clients.command(deployer, "rollback", NAME, "--json");
         stable--;
         rolledBack |= reply.result().succeeded();
-        clients.recorder().add(start, deployer.name(), new Operation.RolledBack(NAME, reply.result(), reply.json().path("succeeded").asBoolean(), current(reply)));
+        clients.recorder()
+                .add(
+                        start,
+                        deployer.name(),
+                        new Operation.RolledBack(
+                                NAME,
+                                reply.result(),
+                                reply.json().path("succeeded").asBoolean(),
+                                current(reply)));
         clients.files().read(SHOP);
     }
 
@@ -135,7 +144,9 @@ final class Deployer implements Workload {
                             new Observation.Rollout(
                                     NAME,
                                     generation.path("id").asText(),
-                                    generation.path("state").asText(reply.result().toString()),
+                                    generation
+                                            .path("state")
+                                            .asText(reply.result().toString()),
                                     members));
         }
         clients.files().read(SHOP);

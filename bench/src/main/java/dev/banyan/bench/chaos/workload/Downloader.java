@@ -133,7 +133,10 @@ final class Downloader implements Workload {
         Result result = clients.command(node, words.toArray(String[]::new)).result();
         String text = "get " + file.name() + (digest.isPresent() ? " --digest" : "");
         clients.recorder()
-                .add(start, node.name(), new Operation.Downloaded(text, version(file), false, result, file.read(target)));
+                .add(
+                        start,
+                        node.name(),
+                        new Operation.Downloaded(text, version(file), false, result, file.read(target)));
         Files.deleteIfExists(target);
     }
 

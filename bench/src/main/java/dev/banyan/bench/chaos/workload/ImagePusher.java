@@ -62,33 +62,56 @@ final class ImagePusher implements Workload {
     private void push(Node deployer) throws IOException {
         Path layout = sources.add(writeLayout(++version));
         long start = clients.recorder().now();
-        Reply reply = clients.command(deployer, "image", "push", layout.toString(), "--tag", NAME + ":latest", "--where", Cluster.ALL, "--json");
+        Reply reply = clients.command(
+                deployer,
+                "image",
+                "push",
+                layout.toString(),
+                "--tag",
+                NAME + ":latest",
+                "--where",
+                Cluster.ALL,
+                "--json");
         List<String> ready = Clients.members(reply, "READY")
                 .map(member -> member.path("name").asText())
                 .toList();
-        long failed = Clients.members(reply, "FAILED").count() + Clients.members(reply, "REFUSED").count();
-        clients.recorder().add(start, deployer.name(), new Operation.Pushed(NAME, version, reply.result(), failed, ready));
+        long failed = Clients.members(reply, "FAILED").count()
+                + Clients.members(reply, "REFUSED").count();
+        clients.recorder()
+                .add(start, deployer.name(), new Operation.Pushed(NAME, version, reply.result(), failed, ready));
         observe();
     }
 
     private Path writeLayout(int number) throws IOException {
         Path layout = sources.directory().resolve(NAME + "-" + number);
         Path blobs = Files.createDirectories(layout.resolve("blobs/sha256"));
-        List<Map<String, Object>> layers = List.of(blob(blobs, LAYER, BASE.file(1)), blob(blobs, LAYER, TOP.file(number)));
-        List<String> layerDigests =
-                layers.stream().map(layer -> String.valueOf(layer.get("digest"))).toList();
-        byte[] config = json(
-                Map.<String, Object>of("architecture", "amd64", "os", "linux", "rootfs", Map.<String, Object>of("type", "layers", "diff_ids", layerDigests)));
+        List<Map<String, Object>> layers =
+                List.of(blob(blobs, LAYER, BASE.file(1)), blob(blobs, LAYER, TOP.file(number)));
+        List<String> layerDigests = layers.stream()
+                .map(layer -> String.valueOf(layer.get("digest")))
+                .toList();
+        byte[] config = json(Map.<String, Object>of(
+                "architecture",
+                "amd64",
+                "os",
+                "linux",
+                "rootfs",
+                Map.<String, Object>of("type", "layers", "diff_ids", layerDigests)));
         byte[] manifest = json(Map.<String, Object>of(
-                "schemaVersion", 2,
-                "mediaType", MANIFEST,
-                "config", blob(blobs, "application/vnd.oci.image.config.v1+json", config),
-                "layers", layers));
+                "schemaVersion",
+                2,
+                "mediaType",
+                MANIFEST,
+                "config",
+                blob(blobs, "application/vnd.oci.image.config.v1+json", config),
+                "layers",
+                layers));
         versionsByDigest.put(Digests.of(manifest), number);
         Files.write(layout.resolve("oci-layout"), json(Map.<String, Object>of("imageLayoutVersion", "1.0.0")));
         Files.write(
                 layout.resolve("index.json"),
-                json(Map.<String, Object>of("schemaVersion", 2, "manifests", List.of(blob(blobs, MANIFEST, manifest)))));
+                json(Map.<String, Object>of(
+                        "schemaVersion", 2, "manifests", List.of(blob(blobs, MANIFEST, manifest)))));
         return layout;
     }
 
@@ -105,10 +128,13 @@ final class ImagePusher implements Workload {
 
     @Override
     public void observe() {
-        Parallel.forEach(clients.cluster().nodes().stream().filter(Node::serving).toList(), node -> {
-            long start = clients.recorder().now();
-            pull(node).ifPresent(copy -> clients.recorder().add(start, node.name(), new Observation.Pulled(NAME, copy)));
-        });
+        Parallel.forEach(
+                clients.cluster().nodes().stream().filter(Node::serving).toList(), node -> {
+                    long start = clients.recorder().now();
+                    pull(node)
+                            .ifPresent(copy ->
+                                    clients.recorder().add(start, node.name(), new Observation.Pulled(NAME, copy)));
+                });
     }
 
     /** Returns the image if all its parts arrive completely. A pull that fails promises nothing. */

@@ -55,13 +55,16 @@ final class Origin {
                 exchange.sendResponseHeaders(200, -1);
                 return;
             }
-            Matcher range = RANGE.matcher(String.valueOf(exchange.getRequestHeaders().getFirst("Range")));
+            Matcher range =
+                    RANGE.matcher(String.valueOf(exchange.getRequestHeaders().getFirst("Range")));
             String condition = exchange.getRequestHeaders().getFirst("If-Range");
             boolean partial = range.matches()
                     && Integer.parseInt(range.group(1)) < length
                     && (condition == null || condition.equals(entry.tag()));
             int from = partial ? Integer.parseInt(range.group(1)) : 0;
-            int to = partial && !range.group(2).isEmpty() ? Math.min(length, Integer.parseInt(range.group(2)) + 1) : length;
+            int to = partial && !range.group(2).isEmpty()
+                    ? Math.min(length, Integer.parseInt(range.group(2)) + 1)
+                    : length;
             if (partial) {
                 exchange.getResponseHeaders().set("Content-Range", "bytes " + from + "-" + (to - 1) + "/" + length);
             }

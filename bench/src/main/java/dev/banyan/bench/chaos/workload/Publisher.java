@@ -82,9 +82,12 @@ final class Publisher implements Workload {
         boolean post = !command && ack == Ack.STORED && clients.oneIn(2);
         int count = command || post ? 1 : wanted;
         long start = clients.recorder().now();
-        Receipts receipts = command ? byCommand(node, ack, batch) : post ? byPost(node, batch) : bySocket(node, ack, batch, count);
+        Receipts receipts =
+                command ? byCommand(node, ack, batch) : post ? byPost(node, batch) : bySocket(node, ack, batch, count);
         List<Integer> members = ack == Ack.ALL
-                ? receipts.each().stream().map(each -> each.path("members").asInt()).toList()
+                ? receipts.each().stream()
+                        .map(each -> each.path("members").asInt())
+                        .toList()
                 : List.of();
         clients.recorder()
                 .add(
@@ -103,8 +106,8 @@ final class Publisher implements Workload {
     }
 
     private Receipts byCommand(Node node, Ack ack, long batch) {
-        List<String> words =
-                new ArrayList<>(List.of("publish", style.topic(), Messages.text(batch, 0), "--ack", level(ack), "--json"));
+        List<String> words = new ArrayList<>(
+                List.of("publish", style.topic(), Messages.text(batch, 0), "--ack", level(ack), "--json"));
         if (ack == Ack.STORED) {
             words.addAll(List.of("--copies", Integer.toString(COPIES)));
         }
@@ -114,10 +117,12 @@ final class Publisher implements Workload {
 
     private Receipts byPost(Node node, long batch) {
         String text = Messages.text(batch, 0);
-        Reply reply = node.admin()
-                .post(path("batch", Ack.STORED), Map.of("messages", List.of(Map.of("value", text))));
+        Reply reply = node.admin().post(path("batch", Ack.STORED), Map.of("messages", List.of(Map.of("value", text))));
         return new Receipts(
-                reply.result(), reply.json().path("number").asLong(), reply.result().succeeded() ? 1 : 0, List.of());
+                reply.result(),
+                reply.json().path("number").asLong(),
+                reply.result().succeeded() ? 1 : 0,
+                List.of());
     }
 
     private Receipts bySocket(Node node, Ack ack, long batch, int count) {

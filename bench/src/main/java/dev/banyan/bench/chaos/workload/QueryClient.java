@@ -32,7 +32,10 @@ final class QueryClient implements Workload {
         Lines.follow(node, QUESTIONS, query -> {
             String question = query.path("question").asText();
             recorder.add(node.name(), new Observation.Responded(question));
-            node.admin().post("/v1/answers", Map.of("id", query.path("id").asText(), "answer", node.name() + " " + question));
+            node.admin()
+                    .post(
+                            "/v1/answers",
+                            Map.of("id", query.path("id").asText(), "answer", node.name() + " " + question));
             return true;
         });
     }
@@ -60,10 +63,14 @@ final class QueryClient implements Workload {
     private void ask(Node node) {
         String question = "q" + ++questions;
         long start = clients.recorder().now();
-        Reply reply = node.admin().post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
+        Reply reply = node.admin()
+                .post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
         JsonNode report = reply.json();
         Map<String, String> answers = new TreeMap<>();
-        report.path("answers").properties().forEach(answer -> answers.put(answer.getKey(), answer.getValue().asText()));
+        report.path("answers")
+                .properties()
+                .forEach(
+                        answer -> answers.put(answer.getKey(), answer.getValue().asText()));
         Set<String> others = new TreeSet<>();
         report.path("without").forEach(member -> others.add(member.asText()));
         report.path("silent").forEach(member -> others.add(member.asText()));

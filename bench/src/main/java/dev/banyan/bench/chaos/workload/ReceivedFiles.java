@@ -135,6 +135,7 @@ final class ReceivedFiles {
                         new Observation.HookRan(
                                 fields[0],
                                 fields[1],
-                                versionsByDigest.getOrDefault(Digests.PREFIX + fields[1], Content.versionOf(fields[2])))));
+                                versionsByDigest.getOrDefault(
+                                        Digests.PREFIX + fields[1], Content.versionOf(fields[2])))));
     }
 }

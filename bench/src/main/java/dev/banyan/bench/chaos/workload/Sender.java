@@ -95,7 +95,11 @@ final class Sender implements Workload {
         Reply reply = clients.command(source, words.toArray(String[]::new));
         JsonNode report = reply.json();
         List<String> confirmed = report.has("id")
-                ? Clients.members(source.admin().get("/v1/transfers/" + report.path("id").asText() + "/members"), "VERIFIED")
+                ? Clients.members(
+                                source.admin()
+                                        .get("/v1/transfers/"
+                                                + report.path("id").asText() + "/members"),
+                                "VERIFIED")
                         .map(member -> member.path("member").asText())
                         .toList()
                 : List.of();

@@ -36,7 +36,10 @@ final class Subscriptions {
         Lines.follow(node, path + "/messages" + query, line -> {
             record(node, id, line);
             if (line.hasNonNull("ack") && events.incrementAndGet() % ACK_EVERY == 0) {
-                node.admin().post(path + "/ack?durable=" + DURABLE_NAME, Map.of("ack", line.path("ack").asText()));
+                node.admin()
+                        .post(
+                                path + "/ack?durable=" + DURABLE_NAME,
+                                Map.of("ack", line.path("ack").asText()));
             }
             return start != Start.EARLIEST || !line.path("type").asText().equals("replayed");
         });
@@ -53,14 +56,21 @@ final class Subscriptions {
                 recorder.add(
                         node.name(),
                         Messages.delivered(
-                                id, publisher, line.path("number").asLong(), line.path("value").asText()));
+                                id,
+                                publisher,
+                                line.path("number").asLong(),
+                                line.path("value").asText()));
             case "gap" ->
                 recorder.add(
                         node.name(),
                         cause.equals("INTERRUPTED")
                                 ? new Observation.Notified(id, Signal.INTERRUPTED)
                                 : new Observation.Gap(
-                                        id, publisher, line.path("from").asLong(), line.path("to").asLong(), cause));
+                                        id,
+                                        publisher,
+                                        line.path("from").asLong(),
+                                        line.path("to").asLong(),
+                                        cause));
             default -> {}
         }
     }

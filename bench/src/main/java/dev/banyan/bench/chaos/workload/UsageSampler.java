@@ -75,7 +75,8 @@ final class UsageSampler implements Workload {
         Map<Object, Long> sizes = StoredFiles.below(node.directory()).values().stream()
                 .collect(Collectors.toMap(BasicFileAttributes::fileKey, BasicFileAttributes::size, Math::max));
         amounts.put(
-                Resource.DISK_BYTES, sizes.values().stream().mapToLong(Long::longValue).sum());
+                Resource.DISK_BYTES,
+                sizes.values().stream().mapToLong(Long::longValue).sum());
         recorder.add(start, node.name(), new Observation.Usage(amounts));
     }
 

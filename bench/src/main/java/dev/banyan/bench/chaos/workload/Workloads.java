@@ -57,7 +57,8 @@ public final class Workloads {
     public Optional<String> unformed() {
         for (Node node : cluster.nodes()) {
             View view = Administrator.view(node);
-            if (!view.problem().isEmpty() || view.members().size() < cluster.nodes().size()) {
+            if (!view.problem().isEmpty()
+                    || view.members().size() < cluster.nodes().size()) {
                 return Optional.of(node.name() + ": " + view.text());
             }
         }
@@ -82,16 +83,16 @@ public final class Workloads {
                 new QueryClient(clients()),
                 new UsageSampler(sampled, recorder)));
         for (int countMax : List.of(SHORT_BATCH_MAX, SHORT_BATCH_MAX, LONG_BATCH_MAX)) {
-            workloads.add(
-                    new Publisher(clients(), new Publisher.Style(Feature.TOPIC, PLAIN_TOPIC, plain, countMax), batches));
+            workloads.add(new Publisher(
+                    clients(), new Publisher.Style(Feature.TOPIC, PLAIN_TOPIC, plain, countMax), batches));
         }
         if (cluster.features().contains(Feature.IMAGE)) {
             workloads.add(new ImagePusher(clients()));
         }
         if (cluster.features().contains(Feature.DURABLE_TOPIC)) {
             for (int countMax : List.of(SHORT_BATCH_MAX, LONG_BATCH_MAX / 4)) {
-                Publisher.Style style =
-                        new Publisher.Style(Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
+                Publisher.Style style = new Publisher.Style(
+                        Feature.DURABLE_TOPIC, Cluster.DURABLE_TOPIC, List.of(Ack.STORED), countMax);
                 workloads.add(new Publisher(clients(), style, batches));
             }
         }
@@ -112,7 +113,9 @@ public final class Workloads {
             } while (period.continuesAfter(Duration.ofMillis(pause / 2 + jitter.nextLong(pause))));
             long deadline = recorder.now() + OVERTIME.toMillis();
             while (recorder.now() < deadline
-                    && !workload.features().stream().filter(cluster.features()::contains).allMatch(recorder::hasProgressed)) {
+                    && !workload.features().stream()
+                            .filter(cluster.features()::contains)
+                            .allMatch(recorder::hasProgressed)) {
                 Pause.of(POLL);
                 workload.step();
             }
@@ -138,11 +141,13 @@ public final class Workloads {
     }
 
     private void whileServing(Node node, Runnable client) {
-        followers.add(Parallel.start(node.name(), () -> forever(() -> {
-            if (node.serving()) {
-                client.run();
-            }
-        })));
+        followers.add(Parallel.start(
+                node.name(),
+                () -> forever(() -> {
+                    if (node.serving()) {
+                        client.run();
+                    }
+                })));
     }
 
     private static void forever(Parallel.Task task) throws IOException {
@@ -173,7 +178,8 @@ public final class Workloads {
     public void observe() throws IOException {
         if (cluster.features().contains(Feature.DURABLE_TOPIC) && replay.isDone()) {
             Node reader = cluster.nodes().get(2);
-            replay = Parallel.start("replay", () -> subscriptions.follow(reader, Cluster.DURABLE_TOPIC, Start.EARLIEST));
+            replay =
+                    Parallel.start("replay", () -> subscriptions.follow(reader, Cluster.DURABLE_TOPIC, Start.EARLIEST));
         }
         Parallel.forEach(workloads, Workload::observe);
         files.poll();

@@ -46,7 +46,12 @@ public final class Lanes {
     String svg() {
         int bottom = TOP + lanes.size() * ROW;
         StringBuilder svg = new StringBuilder();
-        append(svg, "<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">", WIDTH, bottom + BOTTOM, Text.escaped(title));
+        append(
+                svg,
+                "<svg viewBox=\"0 0 %d %d\" role=\"img\" aria-label=\"%s\">",
+                WIDTH,
+                bottom + BOTTOM,
+                Text.escaped(title));
         append(svg, "<text class=\"title\" x=\"%d\" y=\"18\">%s</text>", LEFT, Text.escaped(title));
         for (int i = 0; i < legend.size(); i++) {
             int x = LEFT + i * LEGEND_STEP;
@@ -54,10 +59,26 @@ public final class Lanes {
             append(svg, "<text x=\"%d\" y=\"37\">%s</text>", x + 18, Text.escaped(legend.get(i)));
         }
         for (double tick : Plot.ticks(new Plot.Axis(axis, false), 0, end)) {
-            append(svg, "<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>", x(tick), x(tick), TOP, bottom);
-            append(svg, "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>", x(tick), bottom + 16, Text.number(tick));
+            append(
+                    svg,
+                    "<line class=\"grid\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%d\" y2=\"%d\"/>",
+                    x(tick),
+                    x(tick),
+                    TOP,
+                    bottom);
+            append(
+                    svg,
+                    "<text x=\"%.1f\" y=\"%d\" text-anchor=\"middle\">%s</text>",
+                    x(tick),
+                    bottom + 16,
+                    Text.number(tick));
         }
-        append(svg, "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>", WIDTH / 2, bottom + 36, Text.escaped(axis));
+        append(
+                svg,
+                "<text x=\"%d\" y=\"%d\" text-anchor=\"middle\">%s</text>",
+                WIDTH / 2,
+                bottom + 36,
+                Text.escaped(axis));
         int y = TOP;
         for (Map.Entry<String, List<Bar>> lane : lanes.entrySet()) {
             draw(svg, lane.getKey(), lane.getValue(), y);

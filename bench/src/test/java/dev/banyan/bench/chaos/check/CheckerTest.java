@@ -58,7 +58,10 @@ class CheckerTest {
     }
 
     private List<Promise> violated() {
-        return verdict().violations().stream().map(Violation::promise).distinct().toList();
+        return verdict().violations().stream()
+                .map(Violation::promise)
+                .distinct()
+                .toList();
     }
 
     private void send(int version, Result result, String... confirmed) {
@@ -79,7 +82,10 @@ class CheckerTest {
     void theManualListsExactlyThePromisesThatAreChecked() throws IOException {
         String page = Files.readString(Path.of("../overlay/docs/guides/delivery-guarantees.md"));
 
-        assertThat(Pattern.compile("\\*\\*([A-Z]\\d)\\b").matcher(page).results().map(id -> Promise.valueOf(id.group(1))))
+        assertThat(Pattern.compile("\\*\\*([A-Z]\\d)\\b")
+                        .matcher(page)
+                        .results()
+                        .map(id -> Promise.valueOf(id.group(1))))
                 .containsExactlyInAnyOrder(Promise.values());
     }
 
@@ -130,7 +136,10 @@ class CheckerTest {
         assertThat(verdict().violations().get(0).history())
                 .extracting(Violation.Step::text)
                 .containsExactly(
-                        "send f v2: failed with 1 (gone); 1 of 1 verified []", "f is v2", "fault pause on b", "f is v1");
+                        "send f v2: failed with 1 (gone); 1 of 1 verified []",
+                        "f is v2",
+                        "fault pause on b",
+                        "f is v1");
     }
 
     @Test
@@ -175,7 +184,10 @@ class CheckerTest {
     }
 
     private void deploy(int version, String member) {
-        add("a", new Operation.Deployed("shop", version, member, List.of(member), false, Result.SUCCESS, List.of(member)));
+        add(
+                "a",
+                new Operation.Deployed(
+                        "shop", version, member, List.of(member), false, Result.SUCCESS, List.of(member)));
     }
 
     private void activate(String member, int version) {
@@ -238,7 +250,9 @@ class CheckerTest {
     }
 
     private void publish(int count, Ack ack, Integer... members) {
-        add("a", new Operation.Published(Feature.TOPIC, "t", 7, count, ack, Result.SUCCESS, 1, count, List.of(members)));
+        add(
+                "a",
+                new Operation.Published(Feature.TOPIC, "t", 7, count, ack, Result.SUCCESS, 1, count, List.of(members)));
     }
 
     private void deliver(long id, int number) {
@@ -366,8 +380,8 @@ class CheckerTest {
     }
 
     private static Observation.Usage usage(long amount) {
-        return new Observation.Usage(
-                Stream.of(Observation.Resource.values()).collect(Collectors.toMap(resource -> resource, any -> amount)));
+        return new Observation.Usage(Stream.of(Observation.Resource.values())
+                .collect(Collectors.toMap(resource -> resource, any -> amount)));
     }
 
     @Test

@@ -33,7 +33,9 @@ class ContentTest {
     @Test
     void aMixOfVersionsAndADanglingLinkAreDamaged() throws IOException {
         Path mixed = TREE.write(directory, 4);
-        Files.write(mixed.resolve("bin/app"), Files.readAllBytes(TREE.write(directory, 5).resolve("bin/app")));
+        Files.write(
+                mixed.resolve("bin/app"),
+                Files.readAllBytes(TREE.write(directory, 5).resolve("bin/app")));
         Path dangling = Files.createSymbolicLink(directory.resolve("link"), Path.of("nowhere"));
 
         assertThat(TREE.read(mixed).intact()).isFalse();

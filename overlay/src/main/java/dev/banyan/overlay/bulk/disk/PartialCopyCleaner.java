@@ -61,7 +61,8 @@ public final class PartialCopyCleaner {
         Path real = directory.toAbsolutePath().normalize();
         Instant now = clock.instant();
         Instant last = seen.get(real);
-        boolean lately = last != null && now.isBefore(last.plus(areKept() && keep.compareTo(AGAIN_AFTER) < 0 ? keep : AGAIN_AFTER));
+        boolean lately = last != null
+                && now.isBefore(last.plus(areKept() && keep.compareTo(AGAIN_AFTER) < 0 ? keep : AGAIN_AFTER));
         if (!Files.isDirectory(real) || lately) {
             return;
         }
