@@ -85,7 +85,8 @@ final class Receipts {
         if (line != null && !line.isEmpty()) {
             state.emit(new LiveEffect.PublisherFailed(
                     stream,
-                    "the stream was discarded before all subscribers had acknowledged message " + line.peek().number));
+                    "the acknowledgement of message " + line.peek().number
+                            + " was lost, as can happen while the tree changes; the message may have been delivered"));
         }
         audiencesTold.remove(stream);
     }
