@@ -24,7 +24,7 @@ final class RelayOnlyMembers {
                 ? outcome
                 : outcome.with(
                         outcome.entries().stream()
-                                .filter(entry -> !isRelayOnly(entry))
+                                .filter(entry -> !isRelayOnly(header, entry))
                                 .toList(),
                         true);
     }
@@ -39,14 +39,18 @@ final class RelayOnlyMembers {
 
     private static List<String> omitted(TransferHeader header, TransferOutcome outcome) {
         List<String> names = outcome.unverified().stream()
-                .filter(RelayOnlyMembers::isRelayOnly)
+                .filter(entry -> isRelayOnly(header, entry))
                 .map(entry -> entry.node().name())
                 .toList();
         return header.isForAll() && names.size() < outcome.membersCount() ? names : List.of();
     }
 
-    private static boolean isRelayOnly(ResultEntry entry) {
-        return entry.state() instanceof MemberState.Failed failed
+    /** A node that started after the transfer may have heard of it before its application could set a directory. */
+    private static boolean isRelayOnly(TransferHeader header, ResultEntry entry) {
+        boolean startedLater = header.stamp().isKnown()
+                && entry.node().incarnation() > header.stamp().millis();
+        return !startedLater
+                && entry.state() instanceof MemberState.Failed failed
                 && failed.reason().startsWith(ReceiveStorage.NO_DIRECTORY_PREFIX);
     }
 }

@@ -150,12 +150,7 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 List.of(List.of(0), List.of()),
                                 List.of(0)))),
                 new TransferMessage.SlotWanted(
-                        SOURCE,
-                        9,
-                        Site.labelled("eu/a"),
-                        20_000_000,
-                        true,
-                        new SiteSlot.Request(true, 1 << 16, 1 << 20)),
+                        SOURCE, 9, Site.labelled("eu/a"), 20_000_000, new SiteSlot.Request(true, 1 << 16, 1 << 20)),
                 new TransferMessage.SlotGranted(SOURCE, 9, new SiteSlot(5_000_000, 400_000_000, 1 << 20)),
                 new TransferMessage.Reachability(SOURCE, new NodeId("quito", 2, "h:1"), false),
                 new TransferMessage.RouteWanted(ID, SOURCE),

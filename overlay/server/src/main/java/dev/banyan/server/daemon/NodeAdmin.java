@@ -28,6 +28,7 @@ import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.listener.ListenerThreads;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.records.RecordCodec;
@@ -346,11 +347,16 @@ final class NodeAdmin implements AdminBackend {
                 .prefixAndTail(0)
                 .mapAsync(
                         1,
-                        all -> group.send(
-                                        fileName,
-                                        all.second(),
-                                        options,
-                                        started -> sent.remember(started, "uploaded content", fileName, options))
+                        // The call can wait for the node to attach, which needs the stream's dispatcher too.
+                        all -> CompletableFuture.completedFuture(all.second())
+                                .thenComposeAsync(
+                                        content -> group.send(
+                                                fileName,
+                                                content,
+                                                options,
+                                                started ->
+                                                        sent.remember(started, "uploaded content", fileName, options)),
+                                        ListenerThreads.POOL)
                                 .thenApply(whole -> sent.report(whole.id()).orElseThrow()));
     }
 

@@ -81,6 +81,19 @@ final class Lifecycle {
         return !wider.isEmpty() && wider.stream().allMatch(header::follows);
     }
 
+    /**
+     * Whether an earlier transfer that this one spares is still active. This one must then stay on offer too, or a recipient that has lost its
+     * state would hear only of the earlier one, and replace the newer file.
+     */
+    boolean sparesActive(TransferRecord later) {
+        return later.sparesEarlier
+                && transfers.view().stream()
+                        .map(transfer -> transfer.header)
+                        .anyMatch(other -> later.header.competesWith(other)
+                                && later.header.follows(other)
+                                && later.header.omitsRecipientsOf(other));
+    }
+
     /** A member of an earlier release has ended the transfers that this one spares, so all members do. */
     void stopSparing(TransferRecord transfer, long nowNanos) {
         transfer.sparesEarlier = false;
@@ -109,7 +122,10 @@ final class Lifecycle {
         // When the quota is exhausted, any offer may go, because those in front may all still be running.
         int front = known - offersMax + Math.max(0, 2 * known - 3 * most / 2);
         for (TransferRecord transfer : transfers.inWithdrawalOrder(quota)) {
-            if (front > 0 && transfers.count(quota) > offersMax && transfer.isOnlyOnOffer()) {
+            if (front > 0
+                    && transfers.count(quota) > offersMax
+                    && transfer.isOnlyOnOffer()
+                    && !sparesActive(transfer)) {
                 withdraw(
                         transfer,
                         "no longer offered to late members: more than " + offersMax + " transfers are active (half of "

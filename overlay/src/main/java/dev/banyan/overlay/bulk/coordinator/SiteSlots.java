@@ -37,7 +37,6 @@ final class SiteSlots {
     private final Map<Long, Pending> pending = new LinkedHashMap<>();
 
     private long limitBitsPerSecond;
-    private boolean limitChanged;
     private long lastNumber;
     private boolean rootSilent;
     private long retryNanos = Long.MIN_VALUE;
@@ -56,11 +55,9 @@ final class SiteSlots {
     }
 
     /** Changes this node's limit. The transfers repeat their requests when they learn of it. */
-    void limit(long bitsPerSecond, long nowNanos) {
-        limitChanged |= limitBitsPerSecond > 0;
+    void limit(long bitsPerSecond) {
         limitBitsPerSecond = bitsPerSecond;
         pending.clear();
-        fallback.limitChanged(neighbourhood.site, nowNanos);
     }
 
     /** A transfer on this node needs a slot. */
@@ -80,9 +77,8 @@ final class SiteSlots {
         }
         wanted(
                 new TransferMessage.SlotWanted(
-                        neighbourhood.self, number, neighbourhood.site, limitBitsPerSecond, limitChanged, request),
+                        neighbourhood.self, number, neighbourhood.site, limitBitsPerSecond, request),
                 nowNanos);
-        limitChanged = false;
     }
 
     private void bookHere(TransferId id, SiteSlot.Request request, long nowNanos) {
@@ -100,9 +96,6 @@ final class SiteSlots {
         if (!roster.isWhole()) {
             neighbourhood.tellParent(message);
             return;
-        }
-        if (message.limitChanged()) {
-            shared.limitChanged(message.site(), nowNanos);
         }
         shared.book(message.site(), message.request(), message.limitBitsPerSecond(), handoverEndsNanos, nowNanos)
                 .ifPresent(slot -> granted(new TransferMessage.SlotGranted(message.member(), message.number(), slot)));

@@ -19,7 +19,15 @@ final class SlotLedger {
 
     private record Link(String site, boolean inbound) {}
 
-    private final Map<Link, Long> bookedUntilNanos = new LinkedHashMap<>();
+    /** @param bitsPerSecond the limit of the latest request */
+    private record Booking(long untilNanos, long bitsPerSecond) {
+        /** A higher limit cancels the bookings beyond the horizon. Those of a low one would otherwise block it for minutes. */
+        long freeNanos(long nextBitsPerSecond, long nowNanos) {
+            return nextBitsPerSecond > bitsPerSecond ? Math.min(untilNanos, nowNanos + HORIZON_NANOS) : untilNanos;
+        }
+    }
+
+    private final Map<Link, Booking> bookings = new LinkedHashMap<>();
 
     /**
      * Books the next free slot.
@@ -30,13 +38,14 @@ final class SlotLedger {
     Optional<SiteSlot> book(
             Site site, SiteSlot.Request request, long bitsPerSecond, long earliestNanos, long nowNanos) {
         Link link = new Link(site.path(), request.inbound());
-        if (bookedUntilNanos.size() >= LINKS_MAX) {
-            bookedUntilNanos.values().removeIf(until -> until <= nowNanos);
-            if (bookedUntilNanos.size() >= LINKS_MAX && !bookedUntilNanos.containsKey(link)) {
+        if (bookings.size() >= LINKS_MAX) {
+            bookings.values().removeIf(booking -> booking.untilNanos() <= nowNanos);
+            if (bookings.size() >= LINKS_MAX && !bookings.containsKey(link)) {
                 return Optional.empty();
             }
         }
-        long freeNanos = Math.max(Math.max(earliestNanos, nowNanos), bookedUntilNanos.getOrDefault(link, nowNanos));
+        Booking booked = bookings.getOrDefault(link, new Booking(nowNanos, bitsPerSecond));
+        long freeNanos = Math.max(Math.max(earliestNanos, nowNanos), booked.freeNanos(bitsPerSecond, nowNanos));
         long delayNanos = Math.min(SiteSlot.NANOS_MAX, freeNanos - nowNanos);
         double nanosPerByte = NANOS_PER_BYTE_AT_1_BPS / bitsPerSecond;
         long fitting = (long) ((HORIZON_NANOS - delayNanos) / nanosPerByte);
@@ -44,15 +53,7 @@ final class SlotLedger {
                 ? request.mostBytes()
                 : Math.max(1, fitting / request.leastBytes()) * request.leastBytes();
         long durationNanos = Math.min(SiteSlot.NANOS_MAX, (long) Math.ceil(bytes * nanosPerByte));
-        bookedUntilNanos.put(link, nowNanos + delayNanos + durationNanos);
+        bookings.put(link, new Booking(nowNanos + delayNanos + durationNanos, bitsPerSecond));
         return Optional.of(new SiteSlot(delayNanos, durationNanos, bytes));
-    }
-
-    /** Cancels the site's bookings beyond the horizon. Those of a low limit would otherwise block a higher one for minutes. */
-    void limitChanged(Site site, long nowNanos) {
-        for (boolean inbound : new boolean[] {false, true}) {
-            bookedUntilNanos.computeIfPresent(
-                    new Link(site.path(), inbound), (link, until) -> Math.min(until, nowNanos + HORIZON_NANOS));
-        }
     }
 }

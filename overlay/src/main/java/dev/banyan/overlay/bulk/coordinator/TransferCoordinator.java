@@ -214,7 +214,7 @@ public final class TransferCoordinator {
     /** Sets the limit on the traffic of this node's site with other sites; 0, the initial value, for none. */
     public List<CoordinatorEffect> crossSiteLimited(long nowNanos, long bitsPerSecond) {
         if (bitsPerSecond != slots.limitBitsPerSecond()) {
-            slots.limit(bitsPerSecond, nowNanos);
+            slots.limit(bitsPerSecond);
             for (TransferRecord transfer : transfers.view()) {
                 effects.add(new CoordinatorEffect.CrossSiteLimited(transfer.header.id(), bitsPerSecond));
             }
@@ -459,6 +459,9 @@ public final class TransferCoordinator {
             lifecycle.missed(transfer, silent);
         }
         transfer.endWhenKept(nowNanos);
+        if (transfer.overdue(nowNanos).isPresent() && lifecycle.sparesActive(transfer)) {
+            transfer.prolong(nowNanos);
+        }
         Optional<TransferMessage.Ended> lastWord = transfer.overdue(nowNanos);
         if (lastWord.isPresent()) {
             lifecycle.end(lastWord.get(), null);

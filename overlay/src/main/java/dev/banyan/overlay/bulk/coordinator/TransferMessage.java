@@ -345,18 +345,8 @@ public sealed interface TransferMessage {
         }
     }
 
-    /**
-     * A member needs a share of its site's cross-site limit: goes up to the root. Earlier releases drop it.
-     *
-     * @param limitChanged whether the member's previous request had another limit
-     */
-    record SlotWanted(
-            NodeId member,
-            long number,
-            Site site,
-            long limitBitsPerSecond,
-            boolean limitChanged,
-            SiteSlot.Request request)
+    /** A member needs a share of its site's cross-site limit: goes up to the root. Earlier releases drop it. */
+    record SlotWanted(NodeId member, long number, Site site, long limitBitsPerSecond, SiteSlot.Request request)
             implements TransferMessage {
         public SlotWanted {
             if (limitBitsPerSecond < 1) {

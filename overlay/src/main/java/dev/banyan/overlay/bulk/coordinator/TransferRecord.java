@@ -109,6 +109,8 @@ final class TransferRecord {
     /** At the source: when the offer ends at the latest, because a later transfer has spared it. */
     private long sparedUntilNanos = TreeProtocol.NEVER;
 
+    private long prolongedUntilNanos = Long.MIN_VALUE;
+
     /** What was last announced. */
     private boolean announcedSourceBelow;
     /** Neighbours that told all of the file with its announcement, or were told it: no link is needed with them. */
@@ -510,6 +512,17 @@ final class TransferRecord {
 
     /** When the transfer ends. Members go on offering a file for as long as its source would have, had it stayed. */
     private long deadlineNanos() {
+        return Math.max(prolongedUntilNanos, regularDeadlineNanos());
+    }
+
+    /** Postpones the end for a short time, unless the source has failed. */
+    void prolong(long nowNanos) {
+        if (!results.hasFailed()) {
+            prolongedUntilNanos = nowNanos + settings.lostPatience().toNanos();
+        }
+    }
+
+    private long regularDeadlineNanos() {
         if (isSource) {
             return results.isComplete() ? Math.min(endNanos, sparedUntilNanos) : endNanos;
         }

@@ -96,6 +96,21 @@ class CanaryOffersTest extends OneDirectory {
     }
 
     @Test
+    void theCanaryStaysOnOfferWhileTheEarlierTransferRuns() {
+        TransferHeader stable = file(SELF, 1);
+        TransferHeader canary = file(SELF, 2, "x");
+        membersAttached(members(SELF, X, CHILD));
+        neighbours().send(stable).send(canary);
+        verified(canary, X);
+        assertThat(after(2 * KEEP_MILLIS).running).containsKeys(stable.id(), canary.id());
+
+        verified(stable, X);
+        verified(stable, CHILD);
+
+        assertThat(after(KEEP_MILLIS).running).isEmpty();
+    }
+
+    @Test
     void aCanaryEndsAnOfferThatItsRecipientsCannotOrder() {
         send(file(SELF, 1).as("app", TransferKind.File.UNORDERED)).send(file(SELF, 2, "x"));
 

@@ -379,17 +379,16 @@ final class AdminRoutes extends AllDirectives {
                 path(segment("v1").slash("leave"), () -> post(() -> withoutParameters(() -> body(this::leave)))));
     }
 
-    /** Scanning a large directory takes a while, so it runs on the blocking dispatcher and the response is deferred. */
+    /** Any send can wait for the node to attach. Scanning a large directory takes longer, so its response is deferred. */
     private Route send(RequestBody.SendRequest request) {
+        Supplier<CompletionStage<SendReport>> begin = () -> CompletableFuture.supplyAsync(
+                () -> backend.send(request.file(), request.name(), request.options()),
+                system.dispatchers().lookup(DispatcherSelector.blocking()));
         if (!Files.isDirectory(request.file())) {
-            return complete(Responses.json(
-                    StatusCodes.ACCEPTED, backend.send(request.file(), request.name(), request.options())));
+            return completeWithFuture(begin.get().thenApply(begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
         }
-        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
-                CompletableFuture.supplyAsync(
-                        () -> backend.send(request.file(), request.name(), request.options()),
-                        system.dispatchers().lookup(DispatcherSelector.blocking())),
-                ErrorResponses::ofFailure))));
+        return streams.ifBelowLimit(() ->
+                withoutRequestTimeout(() -> completeWithFuture(deferred.of(begin.get(), ErrorResponses::ofFailure))));
     }
 
     private Route rollback(String name, RequestBody.RollbackRequest request) {
