@@ -526,7 +526,7 @@ class PackageDirectionTest {
                         "tree.actor",
                         "tree.config",
                         "tree.protocol"),
-                Part.of("overlay.node.time", "overlay.link"),
+                Part.of("overlay.node.time", "overlay.link", "tree.config"),
                 Part.of("overlay.node", "overlay..", "tree.."),
                 Part.of("server.ca", "overlay.records..", "overlay.security", "tree.config"),
                 Part.of(
