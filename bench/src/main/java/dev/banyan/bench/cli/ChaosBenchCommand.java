@@ -35,6 +35,7 @@ import picocli.CommandLine.Option;
             "banyan bench chaos --upgrade-from /opt/banyan-old --faults kill,pause"
         })
 final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport> {
+    private static final Duration SETUP_AND_CHECK = Duration.ofSeconds(45);
     private static final Duration SETUP_PER_NODE = Duration.ofSeconds(10);
     private static final int RANDOM_SEED_MAX = 1_000_000;
 
@@ -135,7 +136,7 @@ final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport
 
     @Override
     Duration expected(ChaosOptions options) {
-        return options.duration().plus(SETUP_PER_NODE.multipliedBy(options.nodes()));
+        return options.duration().plus(SETUP_AND_CHECK).plus(SETUP_PER_NODE.multipliedBy(options.nodes()));
     }
 
     @Override

@@ -57,7 +57,8 @@ final class DeploymentChecks {
             Deployed fact = deploy.fact();
             findings.always(
                     Promise.X1,
-                    !fact.broken() && !fact.current().isEmpty(),
+                    // The members can become unreachable between the rollout's end and the command's last query.
+                    !fact.broken() && versionsById.containsValue(fact.version()),
                     () -> "deploy exited with 0, although no member runs v" + fact.version() + " successfully",
                     deploy);
             fact.current().forEach(member -> current(deploy, name, member, fact.version()));

@@ -222,7 +222,7 @@ class CheckerTest {
         add("b", new Observation.Read("shop", Copy.of(1)));
         status("BEHIND", 1);
 
-        assertThat(violated()).containsExactly(Promise.D2, Promise.D3);
+        assertThat(violated()).containsExactly(Promise.D2, Promise.D3, Promise.X1);
     }
 
     @Test
