@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * their surroundings. Each sequence uses all its kinds before it repeats one.
  *
  * <p>Loss of messages can be judged only for subscriptions that last to the end. All nodes therefore restart only in the
- * first third of a run, and two nodes are spared from other restarts.
+ * first round or the first third of a run, and two nodes are spared from other restarts.
  */
 public final class FaultPlan {
     private static final Set<FaultKind> OF_PROCESSES = EnumSet.range(FaultKind.KILL, FaultKind.CORRUPT);
