@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.Set;
 
 /**
- * What to run.
+ * The options of a run.
  *
  * @param steady the number of nodes that are never restarted, and whose resources are recorded
  * @param seconds for how long faults are injected

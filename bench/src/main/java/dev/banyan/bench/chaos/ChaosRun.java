@@ -39,7 +39,7 @@ final class ChaosRun {
     private static final Duration FORM_TIMEOUT = Duration.ofMinutes(5);
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** What a run is doing. */
+    /** The current phase, and the seconds of faults so far. */
     record Progress(int done, int total, String what) {}
 
     private final Assignment assignment;

@@ -26,7 +26,7 @@ final class Findings {
     /** These faults also affect nodes that they do not name. */
     private static final Set<FaultKind> SHARED = EnumSet.of(FaultKind.PARTITION, FaultKind.ONE_WAY);
 
-    /** What should have followed an operation may have been prevented by a fault this soon after it. */
+    /** Faults this soon after an operation are shown, because they may have prevented its effect. */
     private static final long AFTERMATH_MILLIS = 10_000;
 
     private record Found(Promise promise, String summary, List<Event<?>> evidence, long aftermathMillis) {

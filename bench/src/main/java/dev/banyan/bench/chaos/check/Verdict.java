@@ -3,7 +3,7 @@ package dev.banyan.bench.chaos.check;
 import java.util.List;
 
 /**
- * What the checker found.
+ * The result of a check.
  *
  * @param violations for each promise, those with the shortest histories
  * @param pending whether a violation could still disappear, because it is a lack of convergence

@@ -45,7 +45,7 @@ public final class Node {
     private volatile boolean serving;
 
     /**
-     * What all nodes share.
+     * The directories and services that all nodes share.
      *
      * @param logs receives the output of the nodes and their hooks
      * @param scratch a directory for other files that no fault affects

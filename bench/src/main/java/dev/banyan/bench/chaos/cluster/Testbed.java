@@ -4,7 +4,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the machine provides to a run.
+ * The hosts, disks and clocks of a run.
  *
  * @param hosts one for each permanent node, and a last one for the nodes that join and are revoked
  * @param clientAddress the address from which the run reaches the hosts, and at which they reach it

@@ -2,7 +2,7 @@ package dev.banyan.bench.chaos.history;
 
 import java.util.Locale;
 
-/** What a workload exercises. */
+/** The features that the workloads exercise. */
 public enum Feature {
     SEND,
     PATCH,

@@ -164,7 +164,7 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** What a node must not leak. */
+    /** The resources that are checked for leaks. */
     enum Resource {
         HEAP_BYTES,
         DIRECT_BYTES,

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
 /**
- * What a workload needs.
+ * The collaborators of a workload.
  *
  * @param random belongs to this workload alone
  */

@@ -32,7 +32,7 @@ final class Publisher implements Workload {
     private static final Duration INTERVAL = Duration.ofMillis(250);
 
     /**
-     * What a publisher does.
+     * The topic, acknowledgement levels and batch size of a publisher.
      *
      * @param countMax the most messages of one batch, and so of one connection
      */

@@ -23,7 +23,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class ReceivedFiles {
     private static final int HOOK_FIELDS = 3;
 
-    /** What the application on one node has seen. It is guarded by the node's disk. */
+    /** The read positions of one node's application. Guarded by the node's disk. */
     private static final class Seen {
         final Map<String, String> stamps = new HashMap<>();
         long hookBytes;

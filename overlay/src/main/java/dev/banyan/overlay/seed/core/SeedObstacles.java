@@ -16,10 +16,10 @@ final class SeedObstacles {
     private static final long NOTICE_NANOS = TimeUnit.SECONDS.toNanos(3);
 
     /** How long all seeds may be down or unready before it is a warning. A restart takes less. */
-    private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(30);
+    private static final long WARNING_NANOS = TimeUnit.SECONDS.toNanos(30);
 
     /** Applies while a seed may only be slow. When 1,000 nodes start on two cores, the last ones wait for over a minute. */
-    private static final long SLOW_PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(2);
+    private static final long SLOW_WARNING_NANOS = TimeUnit.MINUTES.toNanos(2);
 
     private static final int SEEDS_SHOWN = 7;
 
@@ -65,7 +65,7 @@ final class SeedObstacles {
         } else if (!isWaiting()) {
             sinceNanos = nowNanos;
             logNanos = nowNanos + NOTICE_NANOS;
-            intervalNanos = PATIENCE_NANOS;
+            intervalNanos = WARNING_NANOS;
         }
     }
 
@@ -107,12 +107,12 @@ final class SeedObstacles {
         boolean slow = obstacles.size() < seeds.size()
                 || obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == Failure.SLOW);
         long waitedNanos = nowNanos - sinceNanos;
-        if (rejected || waitedNanos >= (slow ? SLOW_PATIENCE_NANOS : PATIENCE_NANOS)) {
+        if (rejected || waitedNanos >= (slow ? SLOW_WARNING_NANOS : WARNING_NANOS)) {
             intervalNanos = WarningBackoff.nextIntervalNanos(intervalNanos);
             logNanos = nowNanos + intervalNanos;
             actions.warn(description(nowNanos));
         } else {
-            logNanos = sinceNanos + (waitedNanos < PATIENCE_NANOS ? PATIENCE_NANOS : SLOW_PATIENCE_NANOS);
+            logNanos = sinceNanos + (waitedNanos < WARNING_NANOS ? WARNING_NANOS : SLOW_WARNING_NANOS);
             actions.inform(description(nowNanos));
         }
     }
