@@ -89,6 +89,15 @@ final class StateChecks {
                                     && !asked.others().contains(member),
                             () -> "the response of " + member + " to " + asked.question() + " is wrong",
                             query));
+            int named = asked.answers().size() + asked.others().size();
+            if (asked.result().succeeded()) {
+                findings.always(
+                        Promise.Q1,
+                        named >= asked.members(),
+                        () -> "the result of " + asked.question() + " names " + named + " of " + asked.members()
+                                + " members",
+                        query);
+            }
         }
         history.byNode(Responded.class).forEach((node, runs) -> {
             Map<String, Event<Responded>> seen = new HashMap<>();

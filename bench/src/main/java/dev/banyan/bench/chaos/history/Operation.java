@@ -186,8 +186,10 @@ public sealed interface Operation extends Fact {
      * A query, to which each member responds with its name and the question.
      *
      * @param others the members that the result names as having no response
+     * @param members the smaller of the node's member counts before and after the query; 0 if one is unknown
      */
-    record Asked(String question, Result result, Map<String, String> answers, Set<String> others) implements Operation {
+    record Asked(String question, Result result, Map<String, String> answers, Set<String> others, int members)
+            implements Operation {
         @Override
         public Feature feature() {
             return Feature.QUERY;

@@ -62,6 +62,7 @@ final class QueryClient implements Workload {
 
     private void ask(Node node) {
         String question = "q" + ++questions;
+        int before = memberCount(node);
         long start = clients.recorder().now();
         Reply reply = node.admin()
                 .post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
@@ -74,6 +75,13 @@ final class QueryClient implements Workload {
         Set<String> others = new TreeSet<>();
         report.path("without").forEach(member -> others.add(member.asText()));
         report.path("silent").forEach(member -> others.add(member.asText()));
-        clients.recorder().add(start, node.name(), new Operation.Asked(question, reply.result(), answers, others));
+        int members = Math.min(before, memberCount(node));
+        clients.recorder()
+                .add(start, node.name(), new Operation.Asked(question, reply.result(), answers, others, members));
+    }
+
+    private static int memberCount(Node node) {
+        JsonNode byRole = node.admin().get("/v1/status").json().path("groupMembers");
+        return byRole.path("core").asInt() + byRole.path("edge").asInt();
     }
 }

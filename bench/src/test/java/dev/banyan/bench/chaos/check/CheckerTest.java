@@ -362,6 +362,18 @@ class CheckerTest {
     }
 
     @Test
+    void aQueryResultMustNameTheMembersThatDidNotRespond() {
+        Map<String, String> both = Map.of("a", "a q3", "b", "b q3");
+        add("a", new Operation.Asked("q1", Result.SUCCESS, Map.of("a", "a q1"), Set.of("b"), 2));
+        add("a", new Operation.Asked("q3", Result.SUCCESS, both, Set.of(), 2));
+        assertThat(violated()).isEmpty();
+
+        add("a", new Operation.Asked("q2", Result.SUCCESS, Map.of("a", "a q2"), Set.of(), 2));
+        add("a", new Operation.Asked("q3", Result.SUCCESS, both, Set.of(), 2));
+        assertThat(violated()).containsExactly(Promise.Q1);
+    }
+
+    @Test
     void twoTreesAnExitAndAnUnknownRevocationAreViolations() {
         stop("b", Cause.UNEXPECTED);
         add("a", new Operation.Revoked("guest", Result.SUCCESS, false));
