@@ -7,7 +7,9 @@ import java.io.File;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -25,9 +27,10 @@ public final class Failures {
         String hint = fileLikeOption(arguments)
                 .map(file -> " An argument that starts with a dash is an option; to name the file, write "
                         + ShellWord.of("./" + file) + ".")
+                .or(() -> listWithoutCommas(error, arguments))
                 .or(() -> suggestion(error).map(s -> " Did you mean " + s + "?"))
                 .orElse("");
-        String message = String.valueOf(error.getMessage());
+        String message = withDocumentedValues(error);
         for (String argument : arguments) {
             message = argument.contains("://") ? message.replace(argument, HttpUrl.redact(argument)) : message;
         }
@@ -77,6 +80,31 @@ public final class Failures {
                 .takeWhile(argument -> !argument.equals("--"))
                 .filter(argument -> argument.matches("-.+") && new File(argument).exists())
                 .findFirst();
+    }
+
+    /** Picocli lists both the Java names of an enum's constants and their documented names. */
+    private static String withDocumentedValues(ParameterException error) {
+        String message = String.valueOf(error.getMessage());
+        ArgSpec argument = error.getArgSpec();
+        if (argument == null || argument.completionCandidates() == null) {
+            return message;
+        }
+        return message.replaceFirst(
+                "expected one of \\[.*?] \\(case-insensitive\\)",
+                Matcher.quoteReplacement("expected one of [" + String.join(", ", argument.completionCandidates()) + "]"));
+    }
+
+    /** Recognises {@code --faults kill pause}. */
+    private static Optional<String> listWithoutCommas(ParameterException error, String... arguments) {
+        if (!(error instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
+            return Optional.empty();
+        }
+        int index = Arrays.asList(arguments).lastIndexOf(unmatched.getUnmatched().get(0));
+        return index < 2
+                ? Optional.empty()
+                : Optional.ofNullable(error.getCommandLine().getCommandSpec().optionsMap().get(arguments[index - 2]))
+                        .filter(option -> option.splitRegex().equals(","))
+                        .map(option -> " Separate the values of " + option.longestName() + " with commas.");
     }
 
     private static Optional<String> suggestion(ParameterException error) {
