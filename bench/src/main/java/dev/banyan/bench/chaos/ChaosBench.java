@@ -62,6 +62,7 @@ public final class ChaosBench {
                         new RunDirectory(places.directory(), "chaos", places.keep(), facilities.namespaces());
                 PartFleet parts = new PartFleet(directory.root())) {
             Testbed testbed = facilities.testbed(directory.directory("probe"));
+            options.requireFaults(facilities.unavailable());
             facilities
                     .unavailable()
                     .forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));

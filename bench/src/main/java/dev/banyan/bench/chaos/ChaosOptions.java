@@ -1,9 +1,12 @@
 package dev.banyan.bench.chaos;
 
 import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Bounds;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The options of a run.
@@ -12,8 +15,16 @@ import java.util.Set;
  * @param seconds for how long faults are injected
  * @param settleSeconds how long the nodes may take to converge
  * @param faults the kinds to inject
+ * @param faultsRequired whether the run is refused if the machine cannot provide one of them
  */
-public record ChaosOptions(long seed, int nodes, int steady, long seconds, long settleSeconds, Set<FaultKind> faults) {
+public record ChaosOptions(
+        long seed,
+        int nodes,
+        int steady,
+        long seconds,
+        long settleSeconds,
+        Set<FaultKind> faults,
+        boolean faultsRequired) {
     private static final int NODES_MIN = 4;
     private static final int NODES_MAX = 32;
     /** In a shorter time, not every workload can make progress. */
@@ -28,6 +39,22 @@ public record ChaosOptions(long seed, int nodes, int steady, long seconds, long 
         Bounds.requireBetween("--duration, in seconds,", DURATION_MIN.toSeconds(), DURATION_MAX.toSeconds(), seconds);
         Bounds.requireBetween("--settle, in seconds,", 1, DURATION_MAX.toSeconds(), settleSeconds);
         faults = Set.copyOf(faults);
+    }
+
+    /**
+     * Refuses a run that would pass without a fault that the user has asked for.
+     *
+     * @param unavailable the faults that the machine cannot provide, with the reasons
+     * @throws BenchException if one of them is required
+     */
+    void requireFaults(Map<FaultKind, String> unavailable) {
+        if (faultsRequired && !unavailable.isEmpty()) {
+            Map.Entry<FaultKind, String> first = unavailable.entrySet().iterator().next();
+            throw new BenchException("the fault " + first.getKey() + " cannot run: " + first.getValue()
+                    + "; correct that, or remove "
+                    + unavailable.keySet().stream().map(FaultKind::toString).collect(Collectors.joining(", "))
+                    + " from --faults");
+        }
     }
 
     public Duration duration() {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * @param seconds for how long faults were injected
  * @param operations the number of commands and requests of all workloads
  * @param violations for each violated promise, up to three examples; {@code promises} has their numbers
- * @param convergedSeconds how long after the faults the nodes had converged; null if they did not
+ * @param upgraded the number of nodes that were upgraded; null if the run had no upgrade
+ * @param convergedSeconds how long after the faults and workloads the nodes had converged; null if they did not
  * @param directory where the logs and the history were kept; null if they were not
  */
 public record ChaosReport(
@@ -29,6 +31,7 @@ public record ChaosReport(
         List<Verdict.Tally> promises,
         List<Workload> workloads,
         List<Fault> faults,
+        @Nullable Integer upgraded,
         List<Usage> usage,
         @Nullable Double convergedSeconds,
         LogSummary logs,
@@ -70,12 +73,15 @@ public record ChaosReport(
         faults.stream()
                 .filter(fault -> fault.notRun() != null)
                 .forEach(fault -> lines.add("not run: " + fault.name() + ": " + fault.notRun()));
+        if (upgraded != null) {
+            lines.add("upgraded " + upgraded + " of " + nodes + " nodes");
+        }
         usage.forEach(
                 each -> lines.add(each.node() + " " + each.resource() + " by sixth of the run: " + each.medians()));
         lines.add(
                 convergedSeconds == null
                         ? "the nodes did not converge"
-                        : "converged " + Format.seconds(convergedSeconds) + " after the faults");
+                        : "converged " + Format.seconds(convergedSeconds) + " after the faults and workloads had ended");
         lines.add("logs: " + Format.count(logs.warnings(), "warning", "warnings") + ", "
                 + Format.count(logs.errors(), "error", "errors"));
         if (directory != null) {
@@ -111,9 +117,11 @@ public record ChaosReport(
                     .map(promise -> promise.id() + " (" + promise.violations() + " of " + promise.checks() + " checks)")
                     .collect(Collectors.joining(", ", "violated: ", ""));
         }
-        List<String> untested = promises.stream()
-                .filter(promise -> promise.checks() == 0)
-                .map(promise -> promise.id().toString())
+        List<String> untested = Stream.concat(
+                        promises.stream()
+                                .filter(promise -> promise.checks() == 0)
+                                .map(promise -> promise.id().toString()),
+                        faults.stream().filter(fault -> fault.notRun() != null).map(Fault::name))
                 .toList();
         return "no violation in "
                 + promises.stream().mapToLong(Verdict.Tally::checks).sum() + " checks"

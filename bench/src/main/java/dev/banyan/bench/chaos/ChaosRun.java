@@ -10,8 +10,8 @@ import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.fault.FaultInjector;
 import dev.banyan.bench.chaos.fault.FaultPlan;
-import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Operation;
@@ -20,19 +20,16 @@ import dev.banyan.bench.chaos.workload.Workloads;
 import dev.banyan.bench.fleet.LogSummary;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Pause;
-import java.io.BufferedWriter;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
 
 /** The phases of a run: set-up, faults under load, convergence, last operations, and the verdict. */
 final class ChaosRun {
@@ -45,8 +42,7 @@ final class ChaosRun {
     private final Assignment assignment;
     private final ChaosOptions options;
     private final Path directory;
-    private final Recorder recorder = new Recorder();
-    private final Instant launch = Instant.now();
+    private final Recorder recorder;
     private final Period faults = new Period();
     private final Cluster cluster;
     private final Workloads workloads;
@@ -56,6 +52,7 @@ final class ChaosRun {
         this.assignment = assignment;
         options = assignment.options();
         directory = Path.of(assignment.directory());
+        recorder = new Recorder(new HistoryFile(directory.resolve("history.txt"))::append);
         cluster = new Cluster(assignment.testbed(), assignment.build(), options.steady() > 0, directory, recorder);
         workloads = new Workloads(cluster, recorder, faults, options.seed());
         progress = new Progress(0, (int) options.seconds(), "setting up the nodes");
@@ -73,23 +70,19 @@ final class ChaosRun {
 
     /** @throws BenchException if the run itself fails; failures of the nodes are in the report */
     Outcome run() throws IOException {
-        try {
-            setUp();
-            injectFaults();
-            recorder.add("", new Incident.Healed());
-            long healedAt = recorder.now();
-            Verdict verdict = converge();
-            Optional<Double> converged =
-                    verdict.pending() ? Optional.empty() : Optional.of((recorder.now() - healedAt) / 1e3);
-            if (!verdict.pending()) {
-                show("performing the last operations");
-                workloads.finish();
-                verdict = converge();
-            }
-            return outcome(verdict, converged);
-        } finally {
-            writeHistory();
+        setUp();
+        injectFaults();
+        recorder.add("", new Incident.Healed());
+        long healedAt = recorder.now();
+        Verdict verdict = converge();
+        Optional<Double> converged =
+                verdict.pending() ? Optional.empty() : Optional.of((recorder.now() - healedAt) / 1e3);
+        if (!verdict.pending()) {
+            show("performing the last operations");
+            workloads.finish();
+            verdict = converge();
         }
+        return outcome(verdict, converged);
     }
 
     private void setUp() throws IOException {
@@ -128,9 +121,21 @@ final class ChaosRun {
         progress = new Progress(progress.total(), progress.total(), "ending the faults");
         faults.end();
         Parallel.join(tasks);
+        while (workloads.stepping()) {
+            show(unfinishedWork());
+            tick(List.of());
+        }
+        workloads.requireRunning();
         restartExited();
-        workloads.awaitSteps();
-        restartExited();
+    }
+
+    private String unfinishedWork() {
+        String lacking = cluster.features().stream()
+                .filter(feature -> !recorder.hasProgressed(feature))
+                .sorted()
+                .map(Feature::toString)
+                .collect(Collectors.joining(", "));
+        return lacking.isEmpty() ? "waiting for the running operations" : "waiting for a first success of " + lacking;
     }
 
     private void tick(List<CompletableFuture<Void>> tasks) {
@@ -206,26 +211,13 @@ final class ChaosRun {
                 verdict.promises(),
                 Figures.workloads(history, cluster.features()),
                 Figures.faults(history, options.faults(), assignment.unavailable()),
+                assignment.upgrade() == null
+                        ? null
+                        : history.all(Incident.Upgraded.class).size(),
                 Figures.usage(history),
                 converged.orElse(null),
                 LogSummary.of(directory.resolve("logs")),
                 assignment.keep() ? directory.toString() : null);
         return new Outcome(report, Timeline.page(history, report, assignment.commandLine()));
-    }
-
-    /** Writes one line for each event, with the wall-clock time of its end for comparison with the nodes' logs. */
-    private void writeHistory() throws IOException {
-        try (BufferedWriter out = Files.newBufferedWriter(directory.resolve("history.txt"))) {
-            for (Event<?> event : recorder.events()) {
-                out.write(String.format(
-                        Locale.ROOT,
-                        "%tT.%<tL %.3f %.3f %s %s%n",
-                        launch.plusMillis(event.end()).toEpochMilli(),
-                        event.start() / 1e3,
-                        event.end() / 1e3,
-                        event.node().isEmpty() ? "-" : event.node(),
-                        event.fact().text()));
-            }
-        }
     }
 }

@@ -36,6 +36,7 @@ final class Timeline {
     static String page(History history, ChaosReport report, String command) {
         Lanes lanes =
                 new Lanes("Faults and operations", TIME.label(), List.of("succeeded", "failed", "fault", "violation"));
+        history.all(Incident.Upgraded.class).forEach(upgrade -> add(lanes, "upgrade", 0, upgrade));
         for (String node : history.nodes()) {
             history.all(Incident.Fault.class, fault -> fault.fact().nodes().contains(node))
                     .forEach(fault -> add(lanes, node, 2, fault));

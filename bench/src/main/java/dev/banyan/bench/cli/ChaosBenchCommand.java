@@ -27,7 +27,8 @@ import picocli.CommandLine.Option;
                     + " once while it injects faults. Then checks what the clients saw against the documented"
                     + " guarantees, and prints the events that show each violation. Exits with 1 if there is one.",
             "Network, disk and clock faults require root, nftables, e2fsprogs, xfsprogs and libfaketime. They affect"
-                    + " only the run's own nodes. Faults that the machine cannot provide are reported as not run."
+                    + " only the run's own nodes. A fault that the machine cannot provide is reported as not run, or is an"
+                    + " error if --faults names it."
         },
         footer = {
             "banyan bench chaos --seed 7 --duration 5m --html chaos.html",
@@ -131,7 +132,8 @@ final class ChaosBenchCommand extends BenchmarkCommand<ChaosOptions, ChaosReport
                 steady,
                 duration.toSeconds(),
                 settle.toSeconds(),
-                faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults));
+                faults.isEmpty() ? EnumSet.allOf(FaultKind.class) : EnumSet.copyOf(faults),
+                !faults.isEmpty());
     }
 
     @Override

@@ -19,6 +19,9 @@ final class RunFiles {
         if (!Files.isDirectory(directory)) {
             throw new IllegalArgumentException("--dir must be an existing directory, was " + directory);
         }
+        if (!Files.isWritable(directory)) {
+            throw new IllegalArgumentException("--dir must be a writable directory, was " + directory);
+        }
         if (html != null
                 && (Files.isDirectory(html)
                         || !Files.isWritable(

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.bench.chaos.ChaosOptions;
 import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.server.Main;
+import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.RecordedConsole;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +25,27 @@ class ChaosBenchCommandTest {
     void faultsAreNamedAsInTheReport() {
         assertThat(options("--faults", "power-loss,kill").faults())
                 .containsExactlyInAnyOrder(FaultKind.POWER_LOSS, FaultKind.KILL);
+    }
+
+    @Test
+    void onlyFaultsThatTheUserNamesAreRequired() {
+        assertThat(options("--faults", "partition").faultsRequired()).isTrue();
+        assertThat(options().faultsRequired()).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "partion | expected one of [kill, pause, starve, power-loss, restart-all, corrupt, partition,",
+                "kill pause | Separate the values of --faults with commas."
+            })
+    void aMistypedListOfFaultsIsExplained(String list, String message) {
+        RecordedConsole console = RecordedConsole.piped();
+
+        assertThat(Main.run(console.console(), ("bench chaos --faults " + list).split(" ", -1)))
+                .isEqualTo(ExitCode.USAGE);
+        assertThat(console.err()).contains(message);
     }
 
     @ParameterizedTest

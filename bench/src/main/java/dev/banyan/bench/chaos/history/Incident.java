@@ -57,7 +57,7 @@ public sealed interface Incident extends Fact {
     record Healed() implements Incident {
         @Override
         public String text() {
-            return "all faults have ended";
+            return "all faults and workloads have ended";
         }
     }
 }

@@ -169,9 +169,9 @@ public final class Workloads {
         Parallel.join(all.stream().filter(CompletableFuture::isDone).toList());
     }
 
-    /** Waits for the workloads to stop after the end of the faults. */
-    public void awaitSteps() {
-        Parallel.join(steps);
+    /** Returns whether a workload has yet to stop, which all do after the end of the faults. */
+    public boolean stepping() {
+        return !steps.stream().allMatch(CompletableFuture::isDone);
     }
 
     /** Records what the nodes have now. */
