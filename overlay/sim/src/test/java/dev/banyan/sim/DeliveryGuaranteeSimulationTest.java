@@ -26,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * The delivery guarantee, judged only by what applications published and received. Odd seeds have default limits and outages of up to
  * a minute, and must lose nothing. Even seeds add restarts, and every second of them tiny limits; they must lose nothing silently.
+ * With default limits, every message of a running publisher must be acknowledged.
  */
 class DeliveryGuaranteeSimulationTest {
     private static final long SECOND = 1_000_000_000L;
@@ -47,6 +48,7 @@ class DeliveryGuaranteeSimulationTest {
     private Simulation simulation;
     private SplittableRandom random;
     private boolean lossless;
+    private boolean tiny;
     private int members;
     private int numbers;
 
@@ -88,8 +90,9 @@ class DeliveryGuaranteeSimulationTest {
     private void start(long seed) {
         random = new SplittableRandom(seed);
         lossless = seed % 2 == 1;
+        tiny = seed % 4 == 0;
         members = 3 + random.nextInt(3);
-        group = SimGroups.withLive(seed, 1 + random.nextInt(3), seed % 4 == 0 ? TINY : "");
+        group = SimGroups.withLive(seed, 1 + random.nextInt(3), tiny ? TINY : "");
         simulation = group.simulation();
         SimGroups.grown(group, members, Duration.ofMillis(500), 1, Duration.ofSeconds(2));
         SimGroups.becomesOneTree(group, Duration.ofSeconds(30));
@@ -199,6 +202,12 @@ class DeliveryGuaranteeSimulationTest {
             if (lossless
                     && message.publisher().receipts().stream().anyMatch(receipt -> receipt.members() > subscribing)) {
                 faults.add("counted twice " + message.stream());
+            }
+            if (!tiny
+                    && group.node(message.stream().publisher()).isPresent()
+                    && message.publisher().receipts().size() < message.number()) {
+                faults.add("unacknowledged " + message.stream() + ":" + message.number() + " "
+                        + message.publisher().failure());
             }
         }
         return faults;

@@ -35,6 +35,7 @@ final class FrameKinds {
     static final int ABSENT = 26;
     static final int INTERRUPTED = 27;
     static final int DROPPED = 28;
+    static final int ACKNOWLEDGED = 29;
 
     /** Flag of a subscriber count: some subscriber blocks its publishers. */
     static final int BLOCKING = 1;
@@ -63,6 +64,6 @@ final class FrameKinds {
 
     /** Whether this version knows the kind. */
     static boolean isKnown(int kind) {
-        return kind <= DROPPED;
+        return kind <= ACKNOWLEDGED;
     }
 }

@@ -88,6 +88,8 @@ final class FrameReader {
             case FrameKinds.HISTORY -> history();
             case FrameKinds.RETAINED ->
                 new RecoveryMessage.Retained(history(), position("end offset of a stream"), endCause(), age());
+            case FrameKinds.ACKNOWLEDGED ->
+                new RecoveryMessage.Acknowledged(stream(), offset("low watermark"), members());
             case FrameKinds.FETCH -> new RecoveryMessage.Fetch(stream(), offset("message number"));
             case FrameKinds.SUPPLY ->
                 new RecoveryMessage.Supply(stream(), alias(), position("first position"), offset("end of the log"));

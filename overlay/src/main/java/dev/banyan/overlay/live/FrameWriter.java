@@ -283,6 +283,14 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
     }
 
     @Override
+    public void acknowledged(RecoveryMessage.Acknowledged message) {
+        out.u8(FrameKinds.ACKNOWLEDGED);
+        stream(message.stream());
+        out.number(message.offset());
+        out.number(message.members());
+    }
+
+    @Override
     public void fetch(RecoveryMessage.Fetch message) {
         out.u8(FrameKinds.FETCH);
         stream(message.stream());

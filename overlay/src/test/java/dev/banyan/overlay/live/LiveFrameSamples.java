@@ -99,6 +99,7 @@ final class LiveFrameSamples {
         Stream.of(
                         new RecoveryMessage.History(STREAM, false, List.of()),
                         new RecoveryMessage.Retained(history, FAR, EndCause.LOST, MOST),
+                        new RecoveryMessage.Acknowledged(STREAM, MOST, 3),
                         new RecoveryMessage.Fetch(STREAM, 1),
                         new RecoveryMessage.Supply(STREAM, 3, StreamPosition.START, MOST),
                         new RecoveryMessage.Unavailable(STREAM),

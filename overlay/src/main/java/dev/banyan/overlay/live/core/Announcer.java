@@ -68,9 +68,16 @@ final class Announcer {
         state.send(link, stream.history(state.elapsedNanos()));
     }
 
+    void tellAcknowledged(StreamState stream, PeerLink link) {
+        if (stream.acknowledged != null) {
+            state.send(link, stream.acknowledged);
+        }
+    }
+
     /** Tells a neighbour of an archived stream. */
     void offer(StreamState stream, PeerLink link) {
         if (stream.end > 0) {
+            tellAcknowledged(stream, link);
             state.send(
                     link,
                     new RecoveryMessage.Retained(
@@ -143,6 +150,7 @@ final class Announcer {
         while (!child.floorNews.isEmpty()) {
             sendFloors(child);
         }
+        tellAcknowledged(stream, child);
         state.send(child, new LiveFrame.Forget(stream.id, stream.endCause));
     }
 

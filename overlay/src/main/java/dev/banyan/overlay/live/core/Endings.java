@@ -176,9 +176,26 @@ final class Endings {
             return;
         }
         boolean restIsLost = most < stream.end && stream.floor >= most && !stream.isPublishedBelow();
-        if (stream.floor >= stream.end || restIsLost) {
+        if (stream.floor >= stream.end) {
             forget(stream);
+        } else if (restIsLost) {
+            abandon(stream);
         }
+    }
+
+    /** Forgets a stream that not all members have. If its publisher awaits an acknowledgement it counts as lost, so that it can return. */
+    private void abandon(StreamState stream) {
+        if (!stream.forgetting && stream.awaited > stream.toldFloor) {
+            setCause(stream, EndCause.LOST);
+        }
+        forget(stream);
+    }
+
+    private void setCause(StreamState stream, EndCause cause) {
+        if (stream.endCause == EndCause.CLOSED && cause == EndCause.LOST && stream.held) {
+            stream.closedForSerial = state.subscriptionSerial;
+        }
+        stream.endCause = cause;
     }
 
     /**
@@ -192,10 +209,7 @@ final class Endings {
         }
         boolean isClosedBelow = stream.endCause == EndCause.CLOSED && stream.isPublishedBelow();
         if (order.cause() != EndCause.LOST || !isClosedBelow) {
-            if (stream.endCause == EndCause.CLOSED && order.cause() == EndCause.LOST && stream.held) {
-                stream.closedForSerial = state.subscriptionSerial;
-            }
-            stream.endCause = order.cause();
+            setCause(stream, order.cause());
             forget(stream);
         }
     }
@@ -255,7 +269,10 @@ final class Endings {
             channel.link.forget(channel);
         }
         reports.forget(stream);
-        receipts.forget(stream.id);
+        if (stream.endCause == EndCause.CLOSED && stream.toldFloor > 0) {
+            stream.acknowledge(new RecoveryMessage.Acknowledged(stream.id, stream.toldFloor, stream.members));
+        }
+        receipts.forget(stream);
         if (stream.held) {
             state.memory.ended(stream);
             state.emit(new LiveEffect.Retire(stream.id));
@@ -293,6 +310,9 @@ final class Endings {
         }
         StreamState stream = known == null ? newStream(id, new TopicState(id.topic())) : known;
         stream.timeline.merge(retained.history(), state.elapsedNanos());
+        if (from.acknowledged != null && from.acknowledged.stream().equals(id)) {
+            stream.acknowledge(from.acknowledged);
+        }
         boolean isNewSource = addSource(stream, from);
         LiveFrame.Ended end = new LiveFrame.Ended(id, retained.last(), retained.cause());
         if (known != null && !known.retired) {
@@ -331,7 +351,7 @@ final class Endings {
         if (stream.isEnded() && stream.endCause == EndCause.CLOSED && state.parent != null) {
             Channel up = state.parent.channels.get(stream.id);
             if (up != null && up.ignored && !stream.isPublishedBelow()) {
-                forget(stream);
+                abandon(stream);
             }
         }
     }
@@ -388,6 +408,9 @@ final class Endings {
         EndCause cause = stream == null ? EndCause.LOST : stream.endCause;
         state.send(link, new LiveFrame.Ended(id, stream == null ? announced.last() : stream.lastOfAll, cause));
         if (link.isChild()) {
+            if (stream != null) {
+                announcer.tellAcknowledged(stream, link);
+            }
             state.send(link, new LiveFrame.Forget(id, cause));
         }
         if (stream != null && link.recovers && addSource(stream, link)) {

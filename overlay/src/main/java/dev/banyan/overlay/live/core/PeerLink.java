@@ -46,6 +46,9 @@ final class PeerLink extends Outlet {
     /** The peer has sent a recovery message, so it answers them. */
     boolean recovers;
 
+    /** For the unknown stream that the peer offers next. */
+    RecoveryMessage.@Nullable Acknowledged acknowledged;
+
     /** The child has reported, and is told of the root's coverage. */
     boolean covered;
 

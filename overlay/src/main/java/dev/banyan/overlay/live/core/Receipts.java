@@ -79,15 +79,21 @@ final class Receipts {
         }
     }
 
-    /** What is not known by now never will be. */
-    void forget(StreamId stream) {
-        Deque<Waiting> line = waiting.remove(stream);
+    /** Completes the receipts that the stream's final watermark covers, and fails the others. */
+    void forget(StreamState stream) {
+        Deque<Waiting> line = waiting.remove(stream.id);
+        RecoveryMessage.Acknowledged last = stream.acknowledged;
+        while (line != null && last != null && !line.isEmpty() && line.peek().end <= last.offset()) {
+            Waiting done = line.remove();
+            // The watermark may be another root's, whose evictions this node has not heard of.
+            state.emit(new LiveEffect.ReceiptReady(stream.id, done.number, last.members(), done.departed, false));
+        }
         if (line != null && !line.isEmpty()) {
             state.emit(new LiveEffect.PublisherFailed(
-                    stream,
+                    stream.id,
                     "the acknowledgement of message " + line.peek().number
                             + " was lost, as can happen while the tree changes; the message may have been delivered"));
         }
-        audiencesTold.remove(stream);
+        audiencesTold.remove(stream.id);
     }
 }

@@ -48,6 +48,19 @@ public sealed interface RecoveryMessage {
     }
 
     /**
+     * The final low watermark of a closed stream, for a publisher that was disconnected when the root sent it. Precedes
+     * {@link Retained} and {@link LiveFrame.Forget}.
+     *
+     * @param members the number of subscribing members that had the bytes below {@code offset}
+     */
+    record Acknowledged(StreamId stream, long offset, int members) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.acknowledged(this);
+        }
+    }
+
+    /**
      * Asks for a retained stream. Answered by {@link Supply} or {@link Unavailable}.
      */
     record Fetch(StreamId stream, long fromNumber) implements RecoveryMessage {
@@ -138,6 +151,8 @@ public sealed interface RecoveryMessage {
         void history(History message);
 
         void retained(Retained message);
+
+        void acknowledged(Acknowledged message);
 
         void fetch(Fetch message);
 

@@ -20,6 +20,16 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
     }
 
     @Override
+    public void acknowledged(RecoveryMessage.Acknowledged message) {
+        StreamState stream = state.stream(message.stream());
+        if (stream == null) {
+            link.acknowledged = message;
+        } else {
+            stream.acknowledge(message);
+        }
+    }
+
+    @Override
     public void fetch(RecoveryMessage.Fetch message) {
         parts.fetches().requested(link, message);
     }

@@ -54,6 +54,9 @@ final class StreamState {
     boolean frozen;
     int members;
 
+    /** The highest watermark with which the stream was archived, here or elsewhere. */
+    RecoveryMessage.@Nullable Acknowledged acknowledged;
+
     @Nullable
     Channel upstream;
     /**
@@ -146,6 +149,12 @@ final class StreamState {
         end = position.offset();
         lastOfAll = position;
         endCause = cause;
+    }
+
+    void acknowledge(RecoveryMessage.Acknowledged watermark) {
+        if (acknowledged == null || acknowledged.offset() < watermark.offset()) {
+            acknowledged = watermark;
+        }
     }
 
     /** It returns from the archive; its log, if any, continues. */

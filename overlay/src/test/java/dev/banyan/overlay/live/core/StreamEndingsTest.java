@@ -250,6 +250,59 @@ class StreamEndingsTest extends OneNode {
     }
 
     @Test
+    void acknowledgesOnlyWhatTheFinalWatermarkCovers() {
+        StreamId own = new StreamId(TOPIC, ME, 1);
+        following();
+        core.publisherOpened(++now, own);
+        for (int number = 1; number <= 2; number++) {
+            publishes(own, new StreamPosition(number, number * 100L), 100);
+            core.receiptAsked(++now, own, number, number * 100L);
+        }
+        core.publisherClosed(++now, own);
+        says(new LiveFrame.Recovery(new RecoveryMessage.Acknowledged(own, 199, 3)));
+        List<LiveEffect> effects = says(new LiveFrame.Forget(own, EndCause.CLOSED));
+        assertThat(only(LiveEffect.ReceiptReady.class, effects))
+                .containsExactly(new LiveEffect.ReceiptReady(own, 1, 3, List.of(), false));
+        assertThat(only(LiveEffect.PublisherFailed.class, effects)).hasSize(1);
+    }
+
+    @Test
+    void sendsTheFinalWatermarkToAPublisherThatReturnsAfterItsStreamWasArchived() {
+        holdingAThousandBytes();
+        StreamPosition end = new StreamPosition(1, 1000);
+        says(new LiveFrame.Ended(STREAM, end, EndCause.CLOSED));
+        says(new LiveFrame.Floors(new RootTerm(FAR, 1), List.of(new Floor(1, 1000, false, 3))));
+        says(new LiveFrame.Forget(STREAM, EndCause.CLOSED));
+        opensAChild(OTHER_LINK, OTHER);
+        LiveFrame returns = new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, end, 1000, 0, true);
+        assertThat(only(LiveFrame.class, says(OTHER_LINK, returns)))
+                .containsSubsequence(
+                        new LiveFrame.Recovery(new RecoveryMessage.Acknowledged(STREAM, 1000, 3)),
+                        new LiveFrame.Forget(STREAM, EndCause.CLOSED));
+    }
+
+    @Test
+    void takesBackAClosedStreamWhosePublisherWasCutOffBeforeItsAcknowledgement() {
+        core.rootChanged(++now, true);
+        opensAChild(LINK, PEER);
+        says(new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 0, true));
+        says(new LiveFrame.Awaited(1, 3000));
+        says(new LiveFrame.Ended(STREAM, LAST, EndCause.CLOSED));
+        core.linkClosed(++now, LINK, false);
+        for (int i = 0; i < 5; i++) {
+            now += SECOND;
+            core.tick(++now);
+        }
+        assertThat(inside().isDead(STREAM)).isTrue();
+
+        opensAChild(OTHER_LINK, PEER);
+        LiveFrame returns = new LiveFrame.StreamAnnounced(1, STREAM, StreamPosition.START, LAST, 3000, 0, true);
+
+        assertThat(only(LiveFrame.Forget.class, says(OTHER_LINK, returns))).isEmpty();
+        assertThat(inside().isDead(STREAM)).isFalse();
+    }
+
+    @Test
     void endsAStreamWhosePublisherLivesButHasItsLogNoMore() {
         core.rootChanged(++now, true);
         opensAChild(LINK, PEER);
