@@ -21,6 +21,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
     private @Nullable ChunkFeed feed;
     private long unsyncedBytes;
     private String lastFailure = "";
+    private boolean left;
 
     StoreRecorder(StoreHost host, TopicStore store, TopicFilter pattern) {
         this.host = host;
@@ -28,9 +29,9 @@ final class StoreRecorder implements ChunkFeed.Receiver {
         this.pattern = pattern;
     }
 
-    /** Subscribes, also after a failure. */
+    /** Subscribes, also after a failure, but not after the node has left its group. */
     void tick() {
-        if (feed == null) {
+        if (feed == null && !left) {
             feed = new ChunkFeed(
                     host,
                     listener -> host.streams().subscribe(pattern.key(), new StartAt(1), SlowPolicy.BLOCK, listener),
@@ -82,6 +83,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
             store.interrupted();
         }
         feed = null;
+        left = !failure;
         if (failure && !reason.equals(lastFailure)) {
             lastFailure = reason;
             LOG.warn("the store has lost its subscription to {}: {}; subscribing again", pattern.text(), reason);

@@ -3,6 +3,7 @@ package dev.banyan.overlay.topicstore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.PublisherId;
+import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.nio.ByteBuffer;
@@ -68,6 +69,22 @@ final class StoreRig implements AutoCloseable {
         connections.put(node, sql);
         databases.put(node, new MessageDatabase(sql, context.host.settings()));
         stores.put(node, new TopicStore(context.host, databases.get(node)));
+    }
+
+    StoreRecorder recorder(String node, LiveStreams streams) {
+        StoreHost host = context.host;
+        return new StoreRecorder(
+                new StoreHost(
+                        node,
+                        host.directory(),
+                        host.settings(),
+                        streams,
+                        host.loop(),
+                        host.threads(),
+                        host.nanoClock(),
+                        host.millisClock()),
+                stores.get(node),
+                new TopicFilter("orders.>"));
     }
 
     void interrupt(String node) {
