@@ -229,10 +229,20 @@ public final class ContentCache {
 
     /** Several readers can find the same damage; a late one must not evict the copy that has replaced it. */
     private void evict(Path path, @Nullable Object identity, StoreException failure, Runnable evicted) {
+        // Entries are not synced, so a power loss can leave their files empty.
+        boolean isUnwritten = isEmpty(DigestFile.of(path)) || isEmpty(path);
         if (Files.exists(path) && Objects.equals(identity, identity(path)) && remove(path)) {
-            LOG.warn("evicted {} from the cache: {}", path, failure.getMessage());
+            if (isUnwritten) {
+                LOG.info("evicted {} from the cache: it had not reached the disk when the machine stopped", path);
+            } else {
+                LOG.warn("evicted {} from the cache: {}", path, failure.getMessage());
+            }
             evicted.run();
         }
+    }
+
+    private static boolean isEmpty(Path file) {
+        return stat(file).filter(found -> found.bytes() == 0).isPresent();
     }
 
     /** Records what an entry is that is about to be written. */

@@ -2,7 +2,9 @@ package dev.banyan.overlay.fetch.cache;
 
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.banyan.overlay.warning.CapturedLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,11 +17,17 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ContentCacheTest {
     @TempDir
     Path directory;
+
+    @RegisterExtension
+    final CapturedLog log = new CapturedLog(ContentCache.class);
 
     private final List<String> removed = new ArrayList<>();
     private ContentCache store;
@@ -117,6 +125,29 @@ class ContentCacheTest {
                 .isEmpty();
         assertThat(removed).containsExactly("key 1");
         assertThat(foreign).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEntryThatAPowerLossLeftEmptyIsEvictedWithoutAWarning(boolean digests) throws IOException {
+        store.put("tag", new byte[7]);
+        Files.write(digests ? DigestFile.of(store.path("tag")) : store.path("tag"), new byte[0]);
+
+        assertThatIOException().isThrownBy(() -> store.open("tag", () -> removed.add("tag")));
+
+        assertThat(removed).containsExactly("tag");
+        assertThat(log.warnings()).isEmpty();
+        assertThat(log.infos()).singleElement().asString().contains("had not reached the disk");
+    }
+
+    @Test
+    void aDamagedEntryIsEvictedWithAWarning() throws IOException {
+        store.put("tag", new byte[7]);
+        Files.write(store.path("tag"), new byte[6]);
+
+        assertThatIOException().isThrownBy(() -> store.open("tag", () -> {}));
+
+        assertThat(log.warnings()).singleElement().asString().contains("6 bytes instead of 7");
     }
 
     @Test
