@@ -49,6 +49,13 @@ public final class CapturedLog implements BeforeEachCallback, AfterEachCallback 
         return at(Level.INFO);
     }
 
+    /** Returns the lines of every thread, as {@code [LEVEL] message}. */
+    public List<String> ofAllThreads() {
+        synchronized (lines) {
+            return lines.list.stream().map(Object::toString).toList();
+        }
+    }
+
     private List<String> at(Level level) {
         String thread = Thread.currentThread().getName();
         synchronized (lines) {

@@ -45,6 +45,7 @@ final class AdminHttp {
     private final ActorSystem<?> system;
     private final ServerSettings settings;
     private final AdminRoutes routes;
+    private final ConnectionLog log;
     private final MasterServerTerminator terminators;
     private final Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler;
 
@@ -56,7 +57,8 @@ final class AdminHttp {
         this.settings =
                 (ServerSettings) HttpSettings.of(admin, system.settings().config());
         this.routes = routes;
-        this.terminators = new MasterServerTerminator(system.classicSystem().log());
+        this.log = new ConnectionLog(system.classicSystem());
+        this.terminators = new MasterServerTerminator(log);
         this.delayedCancellation =
                 Attributes.apply(new Attributes.CancellationStrategy(Attributes.cancellationStrategyAfterDelay(
                         settings.streamCancellationDelay(), Attributes.cancellationStrategyFailStage())));
@@ -77,11 +79,7 @@ final class AdminHttp {
     CompletionStage<Done> serve(Tcp.IncomingConnection connection) {
         BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> protocol = ((HttpExt)
                         Http.get(system))
-                .serverLayer(
-                        settings,
-                        Option.apply(connection.remoteAddress()),
-                        system.classicSystem().log(),
-                        false)
+                .serverLayer(settings, Option.apply(connection.remoteAddress()), log, false)
                 .asJava();
         return handler.join(protocol.atop(PLAIN_TEXT))
                 .watchTermination((running, closed) -> {

@@ -20,6 +20,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -77,17 +78,26 @@ public final class AdminServer {
     }
 
     /** Completes when the connection has ended. It never fails, because that would close the port. */
-    private CompletionStage<Done> serve(Tcp.IncomingConnection connection, ActorSystem<?> system) {
+    CompletionStage<Done> serve(Tcp.IncomingConnection connection, ActorSystem<?> system) {
         try {
             Optional<AdminHttp> started = http();
             if (started.isPresent()) {
                 return started.get().serve(connection);
             }
         } catch (RuntimeException e) {
-            LOG.error("the admin API cannot serve {}", connection.remoteAddress(), e);
+            if (!isTerminating(system)) {
+                LOG.error("the admin API cannot serve {}", connection.remoteAddress(), e);
+            }
         }
-        connection.handleWith(Flow.fromSinkAndSource(Sink.cancelled(), Source.empty()), system);
+        if (!isTerminating(system)) {
+            connection.handleWith(Flow.fromSinkAndSource(Sink.cancelled(), Source.empty()), system);
+        }
         return CompletableFuture.completedStage(Done.getInstance());
+    }
+
+    /** A terminating ActorSystem starts no streams, and closes its connections itself. */
+    private static boolean isTerminating(ActorSystem<?> system) {
+        return ((ExtendedActorSystem) system.classicSystem()).isTerminating();
     }
 
     /** On a graceful shutdown, gives clients time to read the last messages. */

@@ -6,6 +6,7 @@ import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.tree.config.Durations;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -15,12 +16,19 @@ import org.apache.pekko.http.javadsl.server.ExceptionHandler;
 import org.apache.pekko.http.javadsl.server.RejectionHandler;
 import org.apache.pekko.http.scaladsl.model.EntityStreamSizeException;
 import org.apache.pekko.http.scaladsl.model.ExceptionWithErrorInfo;
+import org.apache.pekko.stream.AbruptStreamTerminationException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The error responses of the admin API: a status and a one-line message. */
 final class ErrorResponses extends AllDirectives {
     private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
+    static final String RESTARTING = "the node is stopping or rebuilding its control plane; retry later";
+
+    /** Pekko has no exception type for the use of a terminating ActorSystem. */
+    private static final Pattern TERMINATING =
+            Pattern.compile("while terminating|materializer has been shutdown|after timer shutdown");
 
     private final AdminSettings settings;
 
@@ -77,9 +85,26 @@ final class ErrorResponses extends AllDirectives {
         if (cause instanceof OverlayException rejection) {
             return conflict(rejection);
         }
+        if (isShutdown(cause)) {
+            return restarting();
+        }
         LOG.warn("an admin request could not be completed", cause);
         return Responses.error(
                 StatusCodes.SERVICE_UNAVAILABLE, "the request failed; check the node's log, or retry later");
+    }
+
+    /** Whether the cause is the end of the server's ActorSystem, which is part of every shutdown and rebuild. */
+    static boolean isShutdown(Throwable failure) {
+        Throwable cause = cause(failure);
+        return cause instanceof AbruptStreamTerminationException
+                || (cause instanceof IllegalStateException
+                        && TERMINATING
+                                .matcher(String.valueOf(cause.getMessage()))
+                                .find());
+    }
+
+    private static HttpResponse restarting() {
+        return Responses.error(StatusCodes.SERVICE_UNAVAILABLE, RESTARTING);
     }
 
     /** Unwraps a {@link CompletionException}. */
@@ -129,6 +154,9 @@ final class ErrorResponses extends AllDirectives {
                         e -> complete(Responses.error(
                                 StatusCodes.BAD_REQUEST, e.info().summary())))
                 .matchAny(e -> {
+                    if (isShutdown(e)) {
+                        return complete(restarting());
+                    }
                     LOG.error("an admin request failed", e);
                     return complete(
                             Responses.error(StatusCodes.INTERNAL_SERVER_ERROR, "internal error; see the node's log"));

@@ -183,6 +183,9 @@ final class OpenStreams extends AllDirectives {
         if (cause instanceof OverlayException || cause instanceof BadRequestException) {
             return String.valueOf(cause.getMessage());
         }
+        if (ErrorResponses.isShutdown(cause)) {
+            return ErrorResponses.RESTARTING;
+        }
         LOG.warn("an admin API stream failed", cause);
         return "the stream failed; see the node's log";
     }

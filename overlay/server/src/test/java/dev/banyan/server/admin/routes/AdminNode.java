@@ -42,7 +42,7 @@ final class AdminNode implements AutoCloseable {
     final FakeBackend backend = new FakeBackend();
     final AdminToken token = AdminToken.random();
     final AdminServer server;
-    private final ActorSystem<Void> system;
+    final ActorSystem<Void> system;
     private final HttpClient client = HttpClient.newHttpClient();
 
     /** On any free port. */

@@ -209,6 +209,8 @@ final class FakeBackend implements AdminBackend {
     final List<String> calls = new CopyOnWriteArrayList<>();
     volatile Supplier<CompletionStage<NodeStatus>> status = () -> CompletableFuture.completedFuture(STATUS);
     volatile Supplier<SendReport> send = () -> SENT;
+    volatile Supplier<CompletionStage<FetchedContent>> fetch =
+            () -> CompletableFuture.failedStage(new OverlayException("nothing is fetched here"));
     volatile Supplier<CompletionStage<SendReport>> preload = () -> CompletableFuture.completedFuture(SENT);
     volatile Health health = new Health(true, List.of());
 
@@ -261,7 +263,7 @@ final class FakeBackend implements AdminBackend {
     @Override
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
         calls.add("fetch " + uri + " " + options);
-        return CompletableFuture.failedStage(new OverlayException("nothing is fetched here"));
+        return fetch.get();
     }
 
     @Override
