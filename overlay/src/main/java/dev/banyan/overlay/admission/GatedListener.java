@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLEngine;
@@ -79,7 +80,8 @@ final class GatedListener extends AbstractActorWithTimers {
         this.server = bind.handler();
         this.slots = new PendingConnections<>(
                 PendingConnections.LIMIT,
-                gate.handshake() == PortGate.Handshake.TLS ? PendingConnections.TLS_GRACE : Duration.ZERO);
+                gate.handshake() == PortGate.Handshake.TLS ? PendingConnections.TLS_GRACE : Duration.ZERO,
+                new SplittableRandom());
     }
 
     /** The request must be in pull mode and come from its handler, as those of Pekko Streams do. */

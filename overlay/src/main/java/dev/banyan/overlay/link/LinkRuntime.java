@@ -11,6 +11,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -51,7 +52,7 @@ final class LinkRuntime {
     LinkRuntime(LinkService.Wiring wiring, Pacer uplink, DownLimit downLimit) {
         this.settings = wiring.settings();
         this.counters = new LinkCounters(settings.countedPeers());
-        this.handshakes = new PendingConnections<>(settings.maxPendingHandshakes(), PendingConnections.TLS_GRACE);
+        this.handshakes = new PendingConnections<>(settings.maxPendingHandshakes(), PendingConnections.TLS_GRACE, new SplittableRandom());
         this.identity = wiring.identity();
         this.tls = wiring.tls();
         this.acceptor = wiring.acceptor();

@@ -3,12 +3,16 @@ package dev.banyan.overlay.admission;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PendingConnectionsTest {
     private static final long GRACE_NANOS = 100;
 
-    private final PendingConnections<String> pending = new PendingConnections<>(4, Duration.ofNanos(GRACE_NANOS));
+    /** All connections age at the same rate. */
+    private final PendingConnections<String> pending = new PendingConnections<>(4, Duration.ofNanos(GRACE_NANOS), () -> -1L);
 
     /** The first letter of a connection is its host. */
     private String add(String connection, long nowNanos) {
@@ -47,7 +51,7 @@ class PendingConnectionsTest {
     }
 
     @Test
-    void aFloodDisplacesNoOtherHostAndItsOwnOnlyInOrderOfArrival() {
+    void aFloodDisplacesNoOtherHostAndItsOwnInOrderOfArrivalAfterTheGracePeriod() {
         addSpeaking("b-peer", "a0", "a1", "a-peer");
 
         for (int i = 2; i < 100; i++) {
@@ -56,6 +60,24 @@ class PendingConnectionsTest {
             assertThat(evicted).startsWith("a");
             assertThat(evicted.equals("a-peer")).isEqualTo(i == 4);
         }
+    }
+
+    /** Each handshake of the flood stalls, and each of the peer takes as long as that many arrivals. */
+    @ParameterizedTest
+    @CsvSource({"50, 0.99", "128, 0.2", "256, 0.04", "640, 0.005"})
+    void aPeerThatSharesItsAddressWithAFloodCompletesAShareOfItsHandshakes(int arrivals, double share) {
+        int total = 10_000;
+        PendingConnections<Integer> port = new PendingConnections<>(
+                PendingConnections.LIMIT, PendingConnections.TLS_GRACE, new SplittableRandom(1));
+        int early = 0;
+        for (int connection = 0; connection < total + arrivals; connection++) {
+            // 1,000 arrivals per second. Any of the first connections might be the peer's.
+            int evicted = port.add(connection, "nat", connection * 1_000_000L).orElse(total);
+            port.heardFrom(connection);
+            early += evicted < total && connection - evicted <= arrivals ? 1 : 0;
+        }
+
+        assertThat(1 - (double) early / total).isGreaterThan(share);
     }
 
     @Test
