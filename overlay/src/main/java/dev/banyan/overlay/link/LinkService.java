@@ -416,7 +416,7 @@ public final class LinkService implements AutoCloseable {
             fail(call.listener(), LinkReason.ABORTED, "this node has stopped", false);
             return;
         }
-        transport
+        ChannelFuture dial = transport
                 .client()
                 .clone(loop)
                 .resolver(
@@ -431,8 +431,13 @@ public final class LinkService implements AutoCloseable {
                         register(connection);
                     }
                 })
-                .connect(address)
-                .addListener((ChannelFutureListener) done -> connected(done, address, call));
+                .connect(address);
+        if (dial.isDone()) {
+            // If no socket could be created, Netty would call a listener on a thread of its own.
+            connected(dial, address, call);
+        } else {
+            dial.addListener((ChannelFutureListener) done -> connected(done, address, call));
+        }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
@@ -449,7 +454,9 @@ public final class LinkService implements AutoCloseable {
         } else {
             connection.unused();
         }
-        done.channel().close();
+        if (done.channel().isRegistered()) {
+            done.channel().close();
+        }
         Throwable cause = done.cause();
         NodeId peer = call.hello().to();
         boolean refused = SocketErrors.isRefusal(cause);

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.link;
 
+import com.fasterxml.jackson.databind.util.ClassUtil;
+import io.netty.channel.ChannelException;
 import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.unix.Errors;
 import io.netty.channel.unix.Errors.NativeIoException;
@@ -38,8 +40,11 @@ final class SocketErrors {
                         .getMessage());
     }
 
-    /** Netty's native transport reports an unreachable host without a message. */
+    /** Netty's native transport reports an unreachable host without a message, and wraps the reason why no socket could be created. */
     static String describe(Throwable cause) {
+        if (cause instanceof ChannelException) {
+            return String.valueOf(ClassUtil.getRootCause(cause).getMessage());
+        }
         return cause instanceof NoRouteToHostException ? "no route to host" : String.valueOf(cause.getMessage());
     }
 }
