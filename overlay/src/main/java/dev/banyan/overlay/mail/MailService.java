@@ -9,6 +9,7 @@ import dev.banyan.overlay.membership.EdgeChannel;
 import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import dev.banyan.overlay.seed.core.SeedCore;
+import dev.banyan.overlay.seed.core.SeedFailure;
 import dev.banyan.overlay.seed.core.SeedMessage;
 import dev.banyan.tree.actor.TreeMail;
 import dev.banyan.tree.protocol.NodeId;
@@ -239,8 +240,12 @@ public final class MailService {
 
         @Override
         public void unreachable(String address, LinkEnd end) {
-            String cause = end.reason() == LinkReason.CONNECTION_REFUSED ? SeedCore.CONNECTION_REFUSED : end.cause();
-            tell(now -> seeds.unreachable(now, address, cause, isRefusal(end.reason())));
+            if (end.reason() == LinkReason.CONNECTION_REFUSED) {
+                tell(now -> seeds.unreachable(now, address, "connection refused", SeedFailure.DOWN));
+            } else {
+                SeedFailure failure = isRefusal(end.reason()) ? SeedFailure.REJECTED : SeedFailure.SLOW;
+                tell(now -> seeds.unreachable(now, address, end.cause(), failure));
+            }
         }
     }
 

@@ -3,9 +3,9 @@ package dev.banyan.overlay.membership;
 import dev.banyan.overlay.membership.core.ClusterSize;
 import dev.banyan.tree.protocol.WireVersions;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.Socket;
-import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -174,12 +174,11 @@ public final class SeedCheck {
         try {
             ControlPort.connect(place).close();
             return Optional.empty();
-        } catch (SocketTimeoutException e) {
-            return Optional.of(Outcome.DROPPED);
+        } catch (ConnectException e) {
+            return Optional.of(Outcome.NOBODY);
         } catch (IOException e) {
-            // No route, or refused by a router: whoever is there does not say so.
-            boolean refused = String.valueOf(e.getMessage()).contains("refused");
-            return Optional.of(refused ? Outcome.NOBODY : Outcome.DROPPED);
+            // A timeout, or no route.
+            return Optional.of(Outcome.DROPPED);
         }
     }
 }

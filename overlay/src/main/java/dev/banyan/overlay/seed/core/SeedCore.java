@@ -1,7 +1,6 @@
 package dev.banyan.overlay.seed.core;
 
 import dev.banyan.overlay.membership.core.CoreCluster;
-import dev.banyan.overlay.seed.core.SeedObstacles.Failure;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayList;
@@ -52,9 +51,6 @@ public final class SeedCore {
      */
     public record Start(
             String linkAddress, List<String> seeds, List<SeedAddress> remembered, Optional<CoreCluster> cluster) {}
-
-    /** The cause for {@link #unreachable} if nothing listens at the address. */
-    public static final String CONNECTION_REFUSED = "connection refused";
 
     /** When an edge node asks again after a core node could not admit it. */
     private static final long NOT_ADMITTED_MILLIS = 2_000;
@@ -153,7 +149,7 @@ public final class SeedCore {
                     }));
         } else if (message instanceof SeedMessage.RetryLater response) {
             watch.seedOf(response.sequence())
-                    .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), Failure.DEFERRED));
+                    .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
             searches.values()
                     .forEach(search -> search.takeRequest(response.sequence()).ifPresent(address -> {
                         boolean busy = response.reason().isEmpty();
@@ -161,7 +157,7 @@ public final class SeedCore {
                                 nowNanos,
                                 address,
                                 busy ? "busy" : response.reason(),
-                                busy ? Failure.SLOW : Failure.DEFERRED);
+                                busy ? SeedFailure.SLOW : SeedFailure.DEFERRED);
                         search.deferred(nowNanos, TimeUnit.MILLISECONDS.toNanos(response.millis()));
                     }));
         }
@@ -171,11 +167,10 @@ public final class SeedCore {
     /**
      * No link to an address could be opened.
      *
-     * @param refusal whether a node there has rejected this one, so that retrying alone will not help
+     * @param cause shown to the operator
      */
-    public void unreachable(long nowNanos, String address, String cause, boolean refusal) {
-        Failure unanswered = cause.equals(CONNECTION_REFUSED) ? Failure.DOWN : Failure.SLOW;
-        obstacles.failed(nowNanos, address, cause, refusal ? Failure.REJECTED : unanswered);
+    public void unreachable(long nowNanos, String address, String cause, SeedFailure failure) {
+        obstacles.failed(nowNanos, address, cause, failure);
         searches.values().forEach(search -> search.unreachable(nowNanos, address));
         tick(nowNanos);
     }

@@ -23,22 +23,10 @@ final class SeedObstacles {
 
     private static final int SEEDS_SHOWN = 7;
 
-    /** How a request to a seed has failed. */
-    enum Failure {
-        /** The seed is busy, or has not responded in time. */
-        SLOW,
-        /** Nothing listens at the seed's address. */
-        DOWN,
-        /** The seed has given a reason why the node must wait. */
-        DEFERRED,
-        /** The seed has rejected the link, because of the configuration or version of either node. */
-        REJECTED
-    }
-
-    private record Obstacle(String cause, Failure failure) {
+    private record Obstacle(String cause, SeedFailure failure) {
         /** Whether the seed has responded, so that the cause is certain. */
         boolean refusal() {
-            return failure == Failure.DEFERRED || failure == Failure.REJECTED;
+            return failure == SeedFailure.DEFERRED || failure == SeedFailure.REJECTED;
         }
     }
 
@@ -73,11 +61,11 @@ final class SeedObstacles {
         return logNanos != TreeProtocol.NEVER;
     }
 
-    void failed(long nowNanos, String address, String cause, Failure failure) {
+    void failed(long nowNanos, String address, String cause, SeedFailure failure) {
         if (seeds.contains(address)) {
             responding.remove(address);
             Obstacle before = obstacles.put(address, new Obstacle(cause, failure));
-            if (isWaiting() && failure == Failure.REJECTED && (before == null || before.failure() != failure)) {
+            if (isWaiting() && failure == SeedFailure.REJECTED && (before == null || before.failure() != failure)) {
                 logNanos = Math.max(nowNanos, sinceNanos + NOTICE_NANOS);
             }
         }
@@ -103,9 +91,9 @@ final class SeedObstacles {
         if (nowNanos < logNanos) {
             return;
         }
-        boolean rejected = obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == Failure.REJECTED);
+        boolean rejected = obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == SeedFailure.REJECTED);
         boolean slow = obstacles.size() < seeds.size()
-                || obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == Failure.SLOW);
+                || obstacles.values().stream().anyMatch(obstacle -> obstacle.failure() == SeedFailure.SLOW);
         long waitedNanos = nowNanos - sinceNanos;
         if (rejected || waitedNanos >= (slow ? SLOW_WARNING_NANOS : WARNING_NANOS)) {
             intervalNanos = WarningBackoff.nextIntervalNanos(intervalNanos);

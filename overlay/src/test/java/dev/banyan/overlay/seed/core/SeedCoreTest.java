@@ -37,7 +37,7 @@ class SeedCoreTest {
                 .mapToObj(i -> SeedAddress.of("e" + i, "host:" + i))
                 .toList();
         SeedCore core = edgeNode(List.of("s:1", "s:2", "s:3"), remembered);
-        core.unreachable(now, "s:1", "connection refused", false);
+        core.unreachable(now, "s:1", "connection refused", SeedFailure.DOWN);
         run(core, 600);
 
         assertThat(requests.subList(0, 3))
@@ -160,7 +160,7 @@ class SeedCoreTest {
     @Test
     void aSeedThatStartsLateCausesNoWarning() {
         SeedCore core = edgeNode(List.of("s:1"), List.of());
-        core.unreachable(now, "s:1", "connection refused", false);
+        core.unreachable(now, "s:1", "connection refused", SeedFailure.DOWN);
         run(core, 25);
         answer(core, requests.size() - 1, List.of(edge(5)));
         core.treeChanged(now, GROUP, new TreeEvent.RootChanged(edge(5)));
@@ -173,7 +173,7 @@ class SeedCoreTest {
     @Test
     void seedsThatAreAllDownCauseAWarningAfterHalfAMinute() {
         SeedCore core = edgeNode(List.of("s:1"), List.of());
-        core.unreachable(now, "s:1", "connection refused", false);
+        core.unreachable(now, "s:1", "connection refused", SeedFailure.DOWN);
         run(core, 30);
 
         assertThat(warnings).singleElement().asString().contains("check that banyan.edge-seeds");
@@ -182,7 +182,7 @@ class SeedCoreTest {
     @Test
     void slowSeedsCauseAWarningOnlyAfterTwoMinutes() {
         SeedCore core = edgeNode(List.of("s:1"), List.of());
-        core.unreachable(now, "s:1", "no response within 5 s", false);
+        core.unreachable(now, "s:1", "no response within 5 s", SeedFailure.SLOW);
         run(core, 119);
         assertThat(warnings).isEmpty();
 
@@ -193,7 +193,7 @@ class SeedCoreTest {
     @Test
     void aRejectedCertificateCausesAWarningWithinSeconds() {
         SeedCore core = edgeNode(List.of("s:1"), List.of());
-        core.unreachable(now, "s:1", "untrusted certificate", true);
+        core.unreachable(now, "s:1", "untrusted certificate", SeedFailure.REJECTED);
         run(core, 3);
 
         assertThat(warnings).singleElement().asString().contains("s:1: untrusted certificate");
