@@ -3,9 +3,11 @@ package dev.banyan.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -20,6 +22,10 @@ class EdgeSimulationTest {
 
     static LongStream seeds() {
         return SimGroups.seeds(8);
+    }
+
+    static LongStream manySeeds() {
+        return SimGroups.seeds(500);
     }
 
     private static EdgeFleet running(int size) {
@@ -136,6 +142,32 @@ class EdgeSimulationTest {
         assertThat(fleet.lists(7, 3) || fleet.lists(3, 7)).isFalse();
         fleet.simulation.healAll();
         fleet.settle(MINUTE);
+    }
+
+    /** One core node is the only seed. It starts at any time, and every fourth edge node only dials out. */
+    @ParameterizedTest
+    @MethodSource("manySeeds")
+    void allEdgeNodesJoinAlthoughMessagesAreLostAndTheSeedStartsLate(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        double loss = random.nextDouble(0.4);
+        SimGroup group = SimGroups.losingDatagrams(seed, 4, loss);
+        group.useEdgeNodes(List.of(0));
+        Simulation simulation = group.simulation();
+        int members = random.nextInt(2, 10);
+        long startsNanos = Duration.ofMillis(100L << random.nextInt(10)).toNanos();
+        for (int i = 0; i < members; i++) {
+            int index = i;
+            simulation.at(random.nextLong(startsNanos), "start", () -> {
+                var unused = index % 4 == 3 ? group.joinOutbound(index) : group.join(index, 0);
+            });
+            simulation.at(
+                    random.nextLong(2 * startsNanos),
+                    "pause",
+                    () -> SimGroups.freeze(simulation, index, random.nextLong(8_000_000_000L)));
+        }
+        simulation.runUntil(2 * startsNanos);
+
+        SimGroups.becomesOneTree(group, Duration.ofMinutes(10));
     }
 
     @Test

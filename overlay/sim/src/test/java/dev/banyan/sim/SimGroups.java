@@ -134,8 +134,24 @@ final class SimGroups {
 
     /** As {@link #equidistant(long, int)} on a changed network. */
     static SimGroup equidistant(long seed, int fanOut, UnaryOperator<SimSettings> network) {
-        SimGroupSettings s = settings(fanOut);
-        SimGroupSettings settings = new SimGroupSettings(
+        SimGroupSettings settings = onNetwork(settings(fanOut), network);
+        SimGroup group =
+                new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
+        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        return group;
+    }
+
+    /** As {@link #withNice}, where each datagram is lost with that probability. */
+    static SimGroup losingDatagrams(long seed, int fanOut, double loss) {
+        SimGroupSettings settings = onNetwork(
+                settings(fanOut),
+                n -> new SimSettings(
+                        loss, n.linkLoss(), n.retransmitDelay(), n.jitterMax(), n.dialTimeout(), n.linkBuffers()));
+        return withNice(seed, settings, CALLER.getCallerClass());
+    }
+
+    private static SimGroupSettings onNetwork(SimGroupSettings s, UnaryOperator<SimSettings> network) {
+        return new SimGroupSettings(
                 s.fanOut(),
                 s.attach(),
                 s.builder(),
@@ -145,10 +161,6 @@ final class SimGroups {
                 network.apply(s.network()),
                 s.membershipDelay(),
                 s.contactsEvery());
-        SimGroup group =
-                new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
-        return group;
     }
 
     /**

@@ -31,6 +31,10 @@ class TransferSimulationTest {
         return SimGroups.seeds();
     }
 
+    static LongStream manySeeds() {
+        return SimGroups.seeds(300);
+    }
+
     private static SimGroup grown(long seed, int fanOut) {
         return SimGroups.grownOnUplinks(SimGroups.withNice(seed, fanOut), MEMBERS, UPLINK);
     }
@@ -290,6 +294,35 @@ class TransferSimulationTest {
         assertThat(outcome.verified())
                 .as(SimGroups.rerun(simulation) + " " + outcome)
                 .hasSize(MEMBERS - 2);
+    }
+
+    /** The pauses outlast the timeouts of links and of the root, so the tree breaks and merges during the transfer. */
+    @ParameterizedTest
+    @MethodSource("manySeeds")
+    void aFileThatIsSentAsSoonAsStarvedMembersFormATreeReachesAll(long seed) {
+        SimGroup group = SimGroups.withNice(seed, 2);
+        Simulation simulation = group.simulation();
+        SplittableRandom random = new SplittableRandom(seed);
+        int members = random.nextInt(3, 6);
+        SimGroups.grown(group, members, Duration.ofSeconds(2), 0, Duration.ofSeconds(2));
+        SimGroups.becomesOneTree(group, Duration.ofSeconds(30));
+        long beganNanos = simulation.nowNanos();
+        int source = random.nextInt(members);
+        long sendNanos = beganNanos + random.nextLong(10 * SECOND);
+        for (int pause = 0; pause < 10 * members; pause++) {
+            int node = random.nextInt(members);
+            long pauseNanos = random.nextLong((SECOND / 2) << random.nextInt(6));
+            simulation.at(
+                    beganNanos + random.nextLong(30 * SECOND),
+                    "starve",
+                    () -> SimGroups.freeze(simulation, node, pauseNanos));
+        }
+        simulation.runUntil(sendNanos);
+        simulation.runUntil(() -> !simulation.isFrozen(source), sendNanos + 60 * SECOND);
+
+        TransferId id = group.send(source, FILE / 4, CHUNK, 1);
+
+        everybodyGetsTheFile(group, id, List.of(source), Duration.ofSeconds(90));
     }
 
     @ParameterizedTest
