@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -178,6 +179,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
      * @param core one actor at a time
      * @param host carries out what concerns the whole node: rebuild, give up, restored, remember; on the actor's thread, must not block
      * @param nanoClock monotonic time
+     * @param starved whether the node is short of CPU time
      * @param tls as for {@link SeedCheck#look}
      */
     public record Wiring(
@@ -185,6 +187,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             CoreNodes coreNodes,
             Consumer<MembershipEffect> host,
             LongSupplier nanoClock,
+            BooleanSupplier starved,
             Optional<Function<Socket, Optional<String>>> tls) {}
 
     /** Name of the actor below the guardian, by which others probe it. */
@@ -306,14 +309,16 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             earlyTicks = 0;
             timers.startTimerWithFixedDelay(new Tick(), TICK);
         }
+        long nowNanos = now();
+        core.elapsed(nowNanos, wiring.starved().getAsBoolean());
         Optional<ClusterPicture> trouble = members.trouble(cluster.selfMember().address());
         if (trouble.isPresent()) {
-            run(core.troubled(now(), trouble.get()));
+            run(core.troubled(nowNanos, trouble.get()));
         } else {
             core.calm();
         }
         synchronise();
-        return run(core.tick(now()));
+        return run(core.tick(nowNanos));
     }
 
     private Behavior<Command> synchronise() {

@@ -248,7 +248,7 @@ public final class OverlayNode implements Overlay {
     /** Joins the cluster in the background, and resumes the work of an earlier run. Called once, after construction. */
     void begin() {
         trust.catchUp();
-        control.join(new ControlPlane.Node(self, state, clock, groups.values(), mail, this::giveUp));
+        control.join(new ControlPlane.Node(self, state, clock, this::isStarved, groups.values(), mail, this::giveUp));
         started = true;
         NodeFeatures.resume(settings, services);
     }

@@ -142,6 +142,13 @@ final class ClusterSearch {
         cutOff = true;
     }
 
+    /** Lets a former member wait longer before it founds a cluster. A starting node checks the ports of its seeds instead. */
+    void postponeRefounding(long nanos) {
+        if (wasMember) {
+            turnsBeganNanos += nanos;
+        }
+    }
+
     /** The next search is for the cluster of that node; null: for any. */
     void aimAt(@Nullable String address) {
         target = address;

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A member probes, a few at a time, the addresses it knows that are not in its cluster. Of two clusters that meet, the members
  *       of the smaller one move to the larger one. Where each has taken the other for dead, they hear nothing of each other but that; then
  *       one member goes over, and the others meet through it.
+ *   <li>A node that is short of CPU time takes longer to give up on others ({@link #elapsed}).
  * </ul>
  *
  * <p>Single-threaded; outlives the ActorSystem. Time enters with the inputs and never decreases.
@@ -37,6 +38,9 @@ public final class MembershipCore {
 
     /** Other members are asked so often, once a second, which groups they are in. */
     private static final int GROUP_QUESTIONS_MAX = 5;
+
+    /** How many times longer a starved node waits. Bounded, so that it still removes dead members. */
+    private static final int STARVED_SLOWDOWN = 8;
 
     private final NodeId self;
     private final MembershipSettings settings;
@@ -72,6 +76,9 @@ public final class MembershipCore {
     private long probedNanos;
     private long movesNanos;
     private long conflictNanos = Long.MAX_VALUE;
+    private long accountedNanos;
+    /** The time that has not counted towards downing, because this node was starved. */
+    private long discountedNanos;
 
     /**
      * @param self this node
@@ -101,6 +108,7 @@ public final class MembershipCore {
         muteSince.clear();
         conflictNanos = Long.MAX_VALUE;
         started = true;
+        accountedNanos = nowNanos;
         search.begin(nowNanos);
         return take();
     }
@@ -137,6 +145,23 @@ public final class MembershipCore {
         givenUp.removeAll(addresses);
     }
 
+    /**
+     * Accounts for the time since the last call; precedes {@link #troubled} and {@link #tick}, with the same time.
+     *
+     * <p>A starved node processes heartbeats and responses late, so their absence says little about the others. If it left its cluster or founded
+     * another one, the new ActorSystems would add to the load that caused the delay, and nodes on one machine would never settle.
+     *
+     * @param starved whether this node was short of CPU time, so that only a fraction of that time counts
+     */
+    public void elapsed(long nowNanos, boolean starved) {
+        if (starved) {
+            long discount = (nowNanos - accountedNanos) / STARVED_SLOWDOWN * (STARVED_SLOWDOWN - 1);
+            discountedNanos += discount;
+            search.postponeRefounding(discount);
+        }
+        accountedNanos = nowNanos;
+    }
+
     /** Everybody in the cluster reaches everybody. */
     public void calm() {
         downing.calm();
@@ -145,7 +170,7 @@ public final class MembershipCore {
     /** Somebody in the cluster does not reach somebody; to be told at least once a second as long as that is so. */
     public List<MembershipEffect> troubled(long nowNanos, ClusterPicture picture) {
         if (isSettled()) {
-            Downing.Verdict verdict = downing.judge(nowNanos, picture);
+            Downing.Verdict verdict = downing.judge(nowNanos - discountedNanos, picture);
             if (!verdict.down().isEmpty()) {
                 effects.add(new MembershipEffect.Down(List.copyOf(verdict.down())));
             }

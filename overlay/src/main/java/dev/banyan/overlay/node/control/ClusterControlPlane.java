@@ -48,6 +48,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -267,7 +268,7 @@ final class ClusterControlPlane implements ControlPlane {
         Duration firstTurn = current.system().settings().config().getDuration("pekko.cluster.seed-node-timeout");
         MembershipCore core =
                 new MembershipCore(node.self(), settings.seeds(), former, settings.membership(), firstTurn);
-        Host host = new Host(core, state, node.clock(), node.groups(), node.giveUp());
+        Host host = new Host(core, node);
         host.watch();
     }
 
@@ -319,20 +320,17 @@ final class ClusterControlPlane implements ControlPlane {
         private final MembershipCore core;
         private final Optional<StateDirectory> state;
         private final LongSupplier clock;
+        private final BooleanSupplier starved;
         private final Collection<GroupMember> groups;
         private final Consumer<String> giveUp;
 
-        Host(
-                MembershipCore core,
-                Optional<StateDirectory> state,
-                LongSupplier clock,
-                Collection<GroupMember> groups,
-                Consumer<String> giveUp) {
+        Host(MembershipCore core, Node node) {
             this.core = core;
-            this.state = state;
-            this.clock = clock;
-            this.groups = groups;
-            this.giveUp = giveUp;
+            this.state = node.state();
+            this.clock = node.clock();
+            this.starved = node.starved();
+            this.groups = node.groups();
+            this.giveUp = node.giveUp();
         }
 
         @SuppressWarnings("ReferenceEquality") // asks whether this very system has been replaced
@@ -349,6 +347,7 @@ final class ClusterControlPlane implements ControlPlane {
                             Objects.requireNonNull(coreNodes),
                             this::order,
                             clock,
+                            starved,
                             tls.map(own -> own::distrust))),
                     Membership.ACTOR_NAME));
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -35,6 +36,7 @@ public interface ControlPlane {
             NodeId self,
             Optional<StateDirectory> state,
             LongSupplier clock,
+            BooleanSupplier starved,
             Collection<GroupMember> groups,
             MailService mail,
             Consumer<String> giveUp) {}

@@ -496,6 +496,49 @@ class MembershipCoreTest {
         assertThat(pass(5)).containsExactly(new MembershipEffect.Found());
     }
 
+    @Test
+    void aStarvedNodeWaitsEightTimesAsLongBeforeItStepsOut() {
+        core.started(0);
+        changed(node("a", 1), node("b", 2));
+        ClusterPicture picture = without("host1:1", "host2:1");
+        ClusterPicture alone = new ClusterPicture(
+                picture.self(), true, picture.members(), picture.unreachable(), Set.of(SELF.address()));
+        core.troubled(0, alone);
+
+        for (int second = 1; second <= 480; second++) {
+            assertThat(core.size().members()).as("at %d s", second).isPositive();
+            nowNanos = TimeUnit.SECONDS.toNanos(second);
+            core.elapsed(nowNanos, true);
+            core.troubled(nowNanos, alone);
+        }
+
+        assertThat(pass(1)).containsExactly(new MembershipEffect.DownSelf());
+    }
+
+    @Test
+    void theTimeoutRunsAtTheFullRateAgainWhenStarvationEnds() {
+        core.started(0);
+        changed(node("a", 1), node("b", 2));
+        ClusterPicture picture = without("host1:1", "host2:1");
+        core.troubled(0, picture);
+        core.elapsed(TimeUnit.SECONDS.toNanos(80), true);
+
+        assertThat(core.troubled(TimeUnit.SECONDS.toNanos(129), picture)).isEmpty();
+        assertThat(core.troubled(TimeUnit.SECONDS.toNanos(130), picture))
+                .containsExactly(new MembershipEffect.Down(List.of("host1:1")));
+    }
+
+    @Test
+    void aStarvedFormerMemberWaitsEightTimesAsLongBeforeItFoundsACluster() {
+        core.treeChanged("g", new TreeEvent.RootChanged(SELF));
+        downed(node("a", 1));
+        nowNanos = TimeUnit.SECONDS.toNanos(8 * 13);
+        core.elapsed(nowNanos, true);
+
+        assertThat(pass(1)).doesNotContain(new MembershipEffect.Found());
+        assertThat(pass(1)).contains(new MembershipEffect.Found());
+    }
+
     /** A member whose cluster has given up a node at that address. */
     private static MembershipCore givingUp(String address, NodeId... others) {
         MembershipCore member = new MembershipCore(SELF, List.of(), List.of(), SETTINGS, FIRST_TURN);
