@@ -52,7 +52,8 @@ final class LinkRuntime {
     LinkRuntime(LinkService.Wiring wiring, Pacer uplink, DownLimit downLimit) {
         this.settings = wiring.settings();
         this.counters = new LinkCounters(settings.countedPeers());
-        this.handshakes = new PendingConnections<>(settings.maxPendingHandshakes(), PendingConnections.TLS_GRACE, new SplittableRandom());
+        this.handshakes = new PendingConnections<>(
+                settings.maxPendingHandshakes(), PendingConnections.TLS_GRACE, new SplittableRandom());
         this.identity = wiring.identity();
         this.tls = wiring.tls();
         this.acceptor = wiring.acceptor();

@@ -12,7 +12,8 @@ class PendingConnectionsTest {
     private static final long GRACE_NANOS = 100;
 
     /** All connections age at the same rate. */
-    private final PendingConnections<String> pending = new PendingConnections<>(4, Duration.ofNanos(GRACE_NANOS), () -> -1L);
+    private final PendingConnections<String> pending =
+            new PendingConnections<>(4, Duration.ofNanos(GRACE_NANOS), () -> -1L);
 
     /** The first letter of a connection is its host. */
     private String add(String connection, long nowNanos) {
