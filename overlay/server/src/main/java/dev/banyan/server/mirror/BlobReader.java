@@ -109,7 +109,7 @@ final class BlobReader implements Closeable {
         try {
             return verified(buffer, readResuming(buffer));
         } catch (IOException e) {
-            LOG.info("aborting the response for {} at byte {}: {}", path, position, e.getMessage());
+            LOG.warn("aborting the response for {} at byte {}: {}", path, position, e.getMessage());
             throw e;
         }
     }

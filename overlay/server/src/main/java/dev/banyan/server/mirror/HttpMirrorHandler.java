@@ -71,7 +71,7 @@ record HttpMirrorHandler(
             if (exchange.isCommitted()) {
                 throw e;
             }
-            LOG.info("mirror of {}: {}", mirrored.base(), e.getMessage());
+            LOG.warn("mirror of {}: {}", mirrored.base(), e.getMessage());
             exchange.responseHeaders().clear();
             reject(exchange, Status.BAD_GATEWAY, String.valueOf(e.getMessage()));
         }

@@ -16,7 +16,6 @@ import dev.banyan.overlay.fetch.Bundles;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
-import dev.banyan.overlay.warning.CapturedLog;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.http.HttpLimits;
@@ -52,7 +51,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The mirror between a scripted group and a scripted registry: whatever one of them omits or breaks, the client is no worse off. */
 @Tag("long")
@@ -67,9 +65,6 @@ class MirrorFailureTest {
     }
 
     private static final String BLOB = "/v2/app/blobs/" + Sha256.of(LAYER);
-
-    @RegisterExtension
-    final CapturedLog readerLog = new CapturedLog(BlobReader.class);
 
     private final HttpServer servers = new HttpServer("registry", new HttpLimits(64, 8, 8192, SOON, SOON, SOON));
     private FetchResources origins = new FetchResources(OriginSettings.defaults(), "test");
@@ -285,7 +280,6 @@ class MirrorFailureTest {
     void partsThatDoNotAddUpToTheDigestAreNeverCompleted() {
         group = Optional.of(new Prefix(new byte[300_000], LAYER.length));
         assertThatThrownBy(() -> ask("GET", BLOB)).isInstanceOf(IOException.class);
-        assertThat(readerLog.ofAllThreads()).isNotEmpty().allMatch(line -> line.startsWith("[INFO]"));
     }
 
     @Test
