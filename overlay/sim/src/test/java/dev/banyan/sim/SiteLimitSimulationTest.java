@@ -184,6 +184,29 @@ class SiteLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    void aKilledRecipientDelaysTheResultByOneTimeoutAtMost(long seed) {
+        long killedSeconds = 2;
+        long lostPatienceSeconds = 10;
+        for (int source = 1; source < 4; source++) {
+            // Member 0 is the root. Its successor may never have seen a result of it.
+            for (int victim : List.of(0, source % 3 + 1)) {
+                SitedGroup sited = new SitedGroup(seed, 2, 1, 4).formed();
+                limitAll(sited, LIMIT);
+                long began = sited.simulation.nowNanos();
+                TransferId id = sited.send(source, FILE);
+                sited.simulation.runFor(Duration.ofSeconds(killedSeconds));
+                sited.group.crash(victim);
+
+                assertThat(sited.awaitOutcome(source, id).verifiedCount()).isGreaterThanOrEqualTo(2);
+                assertThat((sited.simulation.nowNanos() - began) / 1e9)
+                        .as("%s: source %d, victim %d", sited.rerun(), source, victim)
+                        .isLessThan(killedSeconds + lostPatienceSeconds + 1.5);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
     void aChangedLimitAppliesToRunningTransfers(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, MEMBERS).formed();
         TransferId id = sited.send(0, 2 * FILE);

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 
 /**
  * On the root: members that have lost their path to it, but are not known to have stopped. Most reattach within seconds and keep receiving
@@ -18,36 +19,55 @@ final class DisconnectedMembers {
     /** Who was lost first comes first. */
     private final LinkedHashMap<NodeId, Long> untilNanos = new LinkedHashMap<>();
 
+    /** Members that an earlier root has lost. They share one timeout, which began when this node became the root. */
+    private final TreeSet<NodeId> missed = new TreeSet<>();
+
+    private long missedUntilNanos;
+
     DisconnectedMembers(long patienceNanos) {
         this.patienceNanos = patienceNanos;
     }
 
+    /** This node is the root from now on. */
+    void begin(long nowNanos) {
+        missedUntilNanos = nowNanos + patienceNanos;
+    }
+
     void lost(NodeId member, long nowNanos) {
-        untilNanos.remove(member);
+        remove(member);
         untilNanos.put(member, nowNanos + patienceNanos);
     }
 
-    /** The member is not in the roster; it was perhaps lost by a root before. */
+    /** The member is not in the roster, and a source has not heard from it for a whole timeout. */
     void missed(NodeId member, long nowNanos) {
-        untilNanos.putIfAbsent(member, nowNanos + patienceNanos);
+        if (!untilNanos.containsKey(member)) {
+            missed.add(member);
+            missedUntilNanos = Math.max(missedUntilNanos, nowNanos);
+        }
     }
 
     /** It has found a way again, or it is known what became of it. */
     void remove(NodeId member) {
+        missed.remove(member);
         untilNanos.remove(member);
     }
 
     boolean isEmpty() {
-        return untilNanos.isEmpty();
+        return untilNanos.isEmpty() && missed.isEmpty();
     }
 
     void clear() {
         untilNanos.clear();
+        missed.clear();
     }
 
     /** Takes out those whose time is over. */
     List<NodeId> takeOverdue(long nowNanos) {
         List<NodeId> overdue = new ArrayList<>();
+        if (missedUntilNanos <= nowNanos) {
+            overdue.addAll(missed);
+            missed.clear();
+        }
         Iterator<Map.Entry<NodeId, Long>> all = untilNanos.entrySet().iterator();
         while (nextOverdueNanos() <= nowNanos) {
             overdue.add(all.next().getKey());
@@ -58,8 +78,9 @@ final class DisconnectedMembers {
 
     /** When {@link #takeOverdue} has something to take, or {@link TreeProtocol#NEVER}. */
     long nextOverdueNanos() {
-        return untilNanos.isEmpty()
+        long next = untilNanos.isEmpty()
                 ? TreeProtocol.NEVER
                 : untilNanos.values().iterator().next();
+        return missed.isEmpty() ? next : Math.min(next, missedUntilNanos);
     }
 }

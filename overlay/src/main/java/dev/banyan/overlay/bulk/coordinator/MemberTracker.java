@@ -183,7 +183,10 @@ final class MemberTracker {
         if (known == null) {
             members = all;
             all.put(here.id(), here);
-            work.then(() -> arrivals.begin(nowNanos));
+            work.then(() -> {
+                arrivals.begin(nowNanos);
+                lost.begin(nowNanos);
+            });
         }
         work.forEach(attached, member -> take(member, all));
         if (known == null) {

@@ -18,6 +18,7 @@ final class ResultReports {
     /** About a millisecond's work: a large group at once would hold up the event loop. */
     private static final int MESSAGES_PER_TURN = 5;
 
+    /** The shortest silence about which the source asks the root, and the interval at which it looks for silent members. */
     private static final long SILENCE_NANOS_MIN = 1_000_000_000;
 
     /** In a transfer whose progress is summed, the source receives about this many members' own reports per progress interval. */
@@ -248,7 +249,7 @@ final class ResultReports {
         long patienceNanos = Math.max(SILENCE_NANOS_MIN, settings.lostPatience().toNanos()) + extraNanos;
         List<NodeId> silent = results.takeSilent(nowNanos, patienceNanos, settings.resultsPerMessage());
         boolean mayBeMore = silent.size() == settings.resultsPerMessage();
-        silenceDueNanos = nowNanos + (mayBeMore ? settings.resultInterval().toNanos() : patienceNanos);
+        silenceDueNanos = nowNanos + (mayBeMore ? settings.resultInterval().toNanos() : SILENCE_NANOS_MIN);
         return silent;
     }
 
