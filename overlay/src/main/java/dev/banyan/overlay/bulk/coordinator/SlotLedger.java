@@ -15,7 +15,6 @@ final class SlotLedger {
     private static final long HORIZON_NANOS = 500_000_000;
 
     private static final int LINKS_MAX = 16_384;
-    private static final double NANOS_PER_BYTE_AT_1_BPS = 8e9;
 
     private record Link(String site, boolean inbound) {}
 
@@ -47,7 +46,7 @@ final class SlotLedger {
         Booking booked = bookings.getOrDefault(link, new Booking(nowNanos, bitsPerSecond));
         long freeNanos = Math.max(Math.max(earliestNanos, nowNanos), booked.freeNanos(bitsPerSecond, nowNanos));
         long delayNanos = Math.min(SiteSlot.NANOS_MAX, freeNanos - nowNanos);
-        double nanosPerByte = NANOS_PER_BYTE_AT_1_BPS / bitsPerSecond;
+        double nanosPerByte = SiteSlot.NANOS_PER_BYTE_AT_1_BPS / bitsPerSecond;
         long fitting = (long) ((HORIZON_NANOS - delayNanos) / nanosPerByte);
         long bytes = fitting >= request.mostBytes()
                 ? request.mostBytes()

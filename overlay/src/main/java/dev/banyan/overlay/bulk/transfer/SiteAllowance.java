@@ -24,8 +24,6 @@ final class SiteAllowance {
     /** The most instalments of one slot. */
     private static final int INSTALMENTS_MAX = 16;
 
-    private static final double NANOS_PER_BYTE_AT_1_BPS = 8e9;
-
     private record Instalment(long dueNanos, long bytes) {}
 
     private final TransferState state;
@@ -71,7 +69,7 @@ final class SiteAllowance {
 
     /** The bytes that the limit permits in a period. */
     long bytesIn(long nanos) {
-        return (long) (nanos * (double) limitBitsPerSecond / NANOS_PER_BYTE_AT_1_BPS);
+        return (long) (nanos * (double) limitBitsPerSecond / SiteSlot.NANOS_PER_BYTE_AT_1_BPS);
     }
 
     long balanceBytes() {

@@ -13,6 +13,9 @@ public record SiteSlot(long delayNanos, long durationNanos, long bytes) {
     /** The largest slot, which is the largest window. */
     public static final long BYTES_MAX = TransferSettings.WINDOW_BYTES_MAX;
 
+    /** The time that one byte takes at one bit per second. */
+    public static final double NANOS_PER_BYTE_AT_1_BPS = 8e9;
+
     /** Slots come from the wire: invalid values throw {@link IllegalArgumentException}. */
     public SiteSlot {
         if (Math.min(delayNanos, durationNanos) < 0 || Math.max(delayNanos, durationNanos) > NANOS_MAX) {
