@@ -56,7 +56,8 @@ public interface Transfer {
     /**
      * Returns a stage that completes when every recipient has the file, has failed, has left or is gone. It completes
      * immediately if this node is alone in the group. A recipient's failure does not fail the stage: check
-     * {@link TransferResult#missing}.
+     * {@link TransferResult#missing}. The stage can fail if the transfer is cancelled or superseded before all
+     * recipients are known.
      */
     CompletionStage<TransferResult> completion();
 

@@ -9,6 +9,7 @@ import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferProgress;
 import dev.banyan.overlay.TransferResult;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
@@ -245,10 +246,24 @@ public final class OutgoingTransfer implements Transfer {
 
     /** The transfer has ended. If only this node's own part in a rollback is left, that is still awaited. */
     synchronized void ended(TransferOutcome outcome, String reason) {
-        if (!result.isDone() && !outcome.complete()) {
-            progress = over(progress);
-            complete(ofRecipients(outcome), reason);
+        if (result.isDone() || outcome.complete()) {
+            return;
         }
+        TransferOutcome known = ofRecipients(outcome);
+        if (showsOnlySuccess(known)) {
+            // The root's roster has not arrived, so the recipients that lack the file cannot be named.
+            fail(reason);
+        } else {
+            progress = over(progress);
+            complete(known, reason);
+        }
+    }
+
+    private static boolean showsOnlySuccess(TransferOutcome outcome) {
+        return outcome.verifiedCount() > 0
+                && outcome.unverified().isEmpty()
+                && outcome.absent().isEmpty()
+                && outcome.hooks().values().stream().allMatch(HookRun::worked);
     }
 
     private static TransferProgress over(TransferProgress p) {
