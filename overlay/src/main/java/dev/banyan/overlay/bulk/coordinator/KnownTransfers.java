@@ -50,8 +50,12 @@ final class KnownTransfers {
     /** A Bloom filter, with one hash function, of the keys of all downloads that were ever announced here. */
     private final BitSet offeredKeys = new BitSet();
 
-    /** A transfer that is over. */
-    private record Past(TransferMessage.Ended word, Optional<TransferOutcome> outcome) {}
+    /**
+     * A transfer that is over.
+     *
+     * @param file its header, if it was a single file with a clock reading
+     */
+    private record Past(TransferMessage.Ended word, Optional<TransferOutcome> outcome, Optional<TransferHeader> file) {}
 
     KnownTransfers(Neighbourhood neighbourhood, CoordinatorSettings settings) {
         this.neighbourhood = neighbourhood;
@@ -188,7 +192,11 @@ final class KnownTransfers {
     @Nullable
     TransferRecord end(TransferMessage.Ended word) {
         Optional<TransferOutcome> outcome = outcome(word.id());
-        ended.put(word.id(), new Past(word, outcome));
+        Optional<TransferHeader> file = Optional.ofNullable(active.get(word.id()))
+                .map(transfer -> transfer.header)
+                .filter(header -> header.stamp().isKnown() && !header.kind().isDirectory())
+                .or(() -> Optional.ofNullable(ended.get(word.id())).flatMap(Past::file));
+        ended.put(word.id(), new Past(word, outcome, file));
         if (ended.size() > settings.endedMax()) {
             ended.remove(ended.keySet().iterator().next());
         }
@@ -200,6 +208,17 @@ final class KnownTransfers {
             });
         }
         return active.remove(word.id());
+    }
+
+    /**
+     * An ended file that was sent after this node took the reading for its own, as slow piped input permits. Members no longer compare the two, so
+     * the earlier file would replace it.
+     */
+    Optional<TransferHeader> endedLaterThan(TransferHeader own) {
+        return ended.values().stream()
+                .flatMap(past -> past.file().stream())
+                .filter(other -> other.competesWith(own) && other.follows(own))
+                .findFirst();
     }
 
     /** It is not over after all. */

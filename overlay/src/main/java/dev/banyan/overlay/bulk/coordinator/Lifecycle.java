@@ -52,11 +52,13 @@ final class Lifecycle {
             refuse(header.id(), "another member is already downloading it");
             return;
         }
-        Optional<TransferRecord> later = transfers.view().stream()
-                .filter(transfer -> transfer.header.obsoletes(header) || header.isOvertakenBy(transfer.header))
-                .findFirst();
+        Optional<TransferHeader> later = transfers.view().stream()
+                .map(transfer -> transfer.header)
+                .filter(other -> other.obsoletes(header) || header.isOvertakenBy(other))
+                .findFirst()
+                .or(() -> transfers.endedLaterThan(header));
         if (later.isPresent()) {
-            refuse(header.id(), supersededBy(later.get().header));
+            refuse(header.id(), supersededBy(later.get()));
             return;
         }
         boolean sparesEarlier = canSpareEarlier(header);
@@ -66,8 +68,7 @@ final class Lifecycle {
         if (noRoom.isPresent()) {
             refuse(header.id(), noRoom.get());
         } else {
-            TransferLimit limit =
-                    limitBitsPerSecond == 0 ? TransferLimit.NONE : TransferLimit.NONE.next(limitBitsPerSecond);
+            TransferLimit limit = TransferLimit.first(header.kind().sentMillis(), limitBitsPerSecond);
             begin(header, Optional.empty(), limit, content, Optional.empty(), sparesEarlier, nowNanos);
         }
     }

@@ -42,6 +42,10 @@ public sealed interface TransferMessage {
 
         public Announce {
             trace = trace.filter(part -> part.length() <= TRACE_CHARS_MAX);
+            if (header.kind().sentMillis() == 0 && limit.sentMillis() != 0) {
+                // An older relay has dropped the reading from the header.
+                header = header.as(header.fileName(), header.kind().sentAt(limit.sentMillis()));
+            }
         }
 
         /** Of a transfer that is not traced and spares no earlier one. */

@@ -19,6 +19,11 @@ public sealed interface TransferKind {
         return 0;
     }
 
+    /** This kind with another {@link #sentMillis}; unchanged if it is unordered. */
+    default TransferKind sentAt(long millis) {
+        return this;
+    }
+
     /** How members become recipients. */
     default Distribution distribution() {
         return Distribution.PUSH;
@@ -80,7 +85,7 @@ public sealed interface TransferKind {
 
     /** This kind without the data that older relays drop. */
     default TransferKind essentials() {
-        return this;
+        return sentAt(0);
     }
 
     /** Throws {@link IllegalArgumentException} if this kind contradicts the name or the size in its header. */
@@ -97,8 +102,8 @@ public sealed interface TransferKind {
         }
 
         @Override
-        public TransferKind essentials() {
-            return UNORDERED;
+        public TransferKind sentAt(long millis) {
+            return new File(millis);
         }
     }
 
@@ -129,8 +134,8 @@ public sealed interface TransferKind {
         }
 
         @Override
-        public TransferKind essentials() {
-            return new Piped(bytesMax, 0);
+        public TransferKind sentAt(long millis) {
+            return new Piped(bytesMax, millis);
         }
 
         @Override
@@ -239,8 +244,8 @@ public sealed interface TransferKind {
         }
 
         @Override
-        public TransferKind essentials() {
-            return new Release(directory, 0);
+        public TransferKind sentAt(long millis) {
+            return new Release(directory, millis);
         }
     }
 
@@ -276,6 +281,11 @@ public sealed interface TransferKind {
         @Override
         public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
             return visitor.rollback(this);
+        }
+
+        @Override
+        public TransferKind sentAt(long millis) {
+            return new Rollback(directory, millis, target);
         }
 
         @Override

@@ -12,7 +12,9 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import dev.banyan.tree.protocol.LinkRole;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** How long releases stay on offer, and which of two ends the other. In these tests {@code keep} is 10 s and {@code orphan-keep} 5 s. */
@@ -159,6 +161,34 @@ class ReleaseOffersTest extends OneDirectory {
         assertThat(effects(CoordinatorEffect.Refused.class))
                 .singleElement()
                 .satisfies(refusal -> assertThat(refusal.reason()).startsWith("superseded by a later send"));
+    }
+
+    @Test
+    void slowInputIsRefusedAfterTheOfferOfALaterFileHasEnded() {
+        TransferHeader later = file(BUILD, 1, 6, "x");
+        neighbours().from(PARENT, announce(later, false));
+        from(PARENT, new TransferMessage.Ended(later.id(), "finished", false));
+
+        assertThat(send(file(SELF, 1, 5)).running).isEmpty();
+        assertThat(send(file(SELF, 2, 5, "y")).running).hasSize(1);
+        assertThat(send(file(SELF, 3, 7)).running.values()).contains(file(SELF, 3, 7));
+    }
+
+    @Test
+    void theClockReadingSurvivesAnOlderRelayAlsoAfterTheLimitHasChanged() {
+        long millis = 1_800_000_000_000L;
+        for (TransferHeader own : List.of(file(SELF, 1, millis), release(SELF, "site", millis))) {
+            send(own).limit(own.id(), 8_000).neighbourUp(PARENT, LinkRole.PARENT);
+            TransferLimit limit = sentTo(PARENT, TransferMessage.Announce.class).stream()
+                    .filter(sent -> sent.header().equals(own))
+                    .findFirst()
+                    .orElseThrow()
+                    .limit();
+            TransferHeader stripped = own.as(own.fileName(), own.kind().essentials());
+
+            assertThat(new TransferMessage.Announce(stripped, true, false, limit, Optional.empty()).header())
+                    .isEqualTo(own);
+        }
     }
 
     @Test

@@ -1,0 +1,288 @@
+package dev.banyan.overlay.transfers;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.NeighboursOnly;
+import dev.banyan.overlay.bulk.coordinator.TransferCoordinator;
+import dev.banyan.overlay.bulk.coordinator.TransferMessage;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.overlay.bulk.transfer.Fixtures;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.release.core.FileOrder;
+import dev.banyan.overlay.release.core.ReleaseClock;
+import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Sends of one name on a chain of members whose clocks are hours apart and jump. Messages and commits interleave at random. The parameter says
+ * whether each link drops the clock reading from the header, as a relay of build 00ab4d57 does.
+ */
+class SendOrderSimulationTest {
+    private static final int MEMBERS = 4;
+    private static final int SEEDS = 200;
+    private static final long EPOCH_MILLIS = 1_800_000_000_000L;
+    private static final long SKEW_MILLIS = Duration.ofHours(6).toMillis();
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void simultaneousSendsLeaveOneVersion(boolean oldRelays) {
+        forEachSeed(oldRelays, chain -> {
+            List<TransferHeader> sent = List.of(chain.send(0), chain.send(1), chain.send(MEMBERS - 1));
+            chain.assertAllHave(highest(sent));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void bothSidesOfAPartitionAgreeAndASendAfterItWins(boolean oldRelays) {
+        forEachSeed(oldRelays, chain -> {
+            int link = chain.random.nextInt(MEMBERS - 1);
+            chain.cut(link);
+            List<TransferHeader> sent = List.of(chain.send(link), chain.send(MEMBERS - 1));
+            chain.run(chain.random.nextInt(30));
+            chain.connect(link);
+            chain.assertAllHave(highest(sent));
+
+            chain.assertAllHave(chain.send(chain.random.nextInt(MEMBERS)));
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSendWinsOverThoseThatItsSourceHasHeardOfAlsoAfterARestart(boolean oldRelays) {
+        forEachSeed(oldRelays, chain -> {
+            TransferHeader last = chain.send(0);
+            for (int round = 0; round < 5; round++) {
+                int source = chain.random.nextInt(MEMBERS);
+                if (chain.random.nextBoolean()) {
+                    chain.assertAllHave(last);
+                    chain.restart(source);
+                }
+                chain.runUntilHeard(source, last);
+                last = chain.send(source);
+            }
+            chain.assertAllHave(last);
+        });
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSourceThatRestartsInIsolationStillReplacesItsOwnFile(boolean oldRelays) {
+        forEachSeed(oldRelays, chain -> {
+            chain.assertAllHave(chain.send(0));
+            chain.restart(0);
+            chain.cut(0);
+            TransferHeader again = chain.send(0);
+            chain.connect(0);
+            chain.assertAllHave(again);
+        });
+    }
+
+    private static TransferHeader highest(List<TransferHeader> sent) {
+        return sent.stream()
+                .reduce((one, other) -> other.follows(one) ? other : one)
+                .orElseThrow();
+    }
+
+    private static void forEachSeed(boolean oldRelays, Consumer<Chain> scenario) {
+        IntStream.range(0, SEEDS).forEach(seed -> scenario.accept(new Chain(seed, oldRelays)));
+    }
+
+    /** One incarnation of a member. Its outcomes and its file outlast it. */
+    private static final class Node {
+        final NodeId id;
+        final TransferCoordinator coordinator;
+        final ReleaseClock clock = new ReleaseClock();
+        final List<TransferId> heard = new ArrayList<>();
+        final List<FileOrder.Key> receiving = new ArrayList<>();
+        final Deque<TransferMessage> fromParent = new ArrayDeque<>();
+        final Deque<TransferMessage> fromChild = new ArrayDeque<>();
+        FileOrder order = new FileOrder(100);
+        String file = "";
+
+        Node(int index, long incarnation) {
+            id = new NodeId("n" + index, incarnation, "n" + index + ":1");
+            coordinator =
+                    new TransferCoordinator(Fixtures.member(id), Fixtures.directorySettings(), new NeighboursOnly());
+        }
+    }
+
+    /** Link {@code i} joins member {@code i} and its child {@code i + 1}. No offer expires. */
+    private static final class Chain {
+        final SplittableRandom random;
+        private final int seed;
+        private final boolean oldRelays;
+        private final List<Node> nodes = new ArrayList<>();
+        private long sends;
+
+        Chain(int seed, boolean oldRelays) {
+            this.seed = seed;
+            this.oldRelays = oldRelays;
+            this.random = new SplittableRandom(seed);
+            IntStream.range(0, MEMBERS).forEach(index -> nodes.add(new Node(index, 1)));
+            IntStream.range(0, MEMBERS - 1).forEach(this::connect);
+        }
+
+        void connect(int link) {
+            Node parent = nodes.get(link);
+            Node child = nodes.get(link + 1);
+            apply(link, parent.coordinator.neighbourUp(0, child.id, LinkRole.CHILD));
+            apply(link + 1, child.coordinator.neighbourUp(0, parent.id, LinkRole.PARENT));
+        }
+
+        void cut(int link) {
+            Node parent = nodes.get(link);
+            Node child = nodes.get(link + 1);
+            apply(link, parent.coordinator.neighbourDown(0, child.id));
+            apply(link + 1, child.coordinator.neighbourDown(0, parent.id));
+            parent.fromChild.clear();
+            child.fromParent.clear();
+        }
+
+        void restart(int index) {
+            int[] links = IntStream.of(index - 1, index)
+                    .filter(link -> link >= 0 && link < MEMBERS - 1)
+                    .toArray();
+            IntStream.of(links).forEach(this::cut);
+            Node before = nodes.get(index);
+            before.heard.forEach(id -> before.order.ended(key(id)));
+            Node after = new Node(index, before.id.incarnation() + 1);
+            after.order = before.order;
+            after.file = before.file;
+            nodes.set(index, after);
+            IntStream.of(links).forEach(this::connect);
+        }
+
+        TransferHeader send(int index) {
+            Node node = nodes.get(index);
+            TransferHeader header = new TransferHeader(
+                    new TransferId(node.id.name(), node.id.incarnation(), ++sends),
+                    node.id,
+                    "app",
+                    1,
+                    FileMetadata.UNKNOWN,
+                    Fixtures.CHUNK,
+                    1,
+                    RecipientSet.ALL,
+                    new TransferKind.File(node.clock.next(wallMillis())));
+            node.heard.add(header.id());
+            apply(index, node.coordinator.send(0, header, 0, Optional.empty()));
+            return header;
+        }
+
+        private long wallMillis() {
+            return EPOCH_MILLIS + random.nextLong(-SKEW_MILLIS, SKEW_MILLIS);
+        }
+
+        private static FileOrder.Key key(TransferId id) {
+            return new FileOrder.Key(id.toString(), "app");
+        }
+
+        private void apply(int index, List<CoordinatorEffect> effects) {
+            Node node = nodes.get(index);
+            for (CoordinatorEffect effect : effects) {
+                if (effect instanceof CoordinatorEffect.SendMessage send) {
+                    boolean up = send.peer().name().compareTo(node.id.name()) < 0;
+                    (up ? nodes.get(index - 1).fromChild : nodes.get(index + 1).fromParent)
+                            .add(relayed(send.message()));
+                } else if (effect instanceof CoordinatorEffect.Start start
+                        && !start.header().source().name().equals(node.id.name())) {
+                    FileOrder.Key key = key(start.header().id());
+                    node.order.announced(key, "group", start.header().stamp().millis());
+                    node.receiving.add(key);
+                } else if (effect instanceof CoordinatorEffect.End end) {
+                    node.order.ended(key(end.id()));
+                    node.receiving.remove(key(end.id()));
+                }
+            }
+        }
+
+        private TransferMessage relayed(TransferMessage message) {
+            if (!oldRelays || !(message instanceof TransferMessage.Announce announce)) {
+                return message;
+            }
+            TransferHeader header = announce.header();
+            return new TransferMessage.Announce(
+                    header.as(header.fileName(), header.kind().essentials()),
+                    announce.sourceBelow(),
+                    announce.complete(),
+                    announce.limit(),
+                    announce.content());
+        }
+
+        private void deliver(int index, int from, TransferMessage message) {
+            Node node = nodes.get(index);
+            if (message instanceof TransferMessage.Announce announce) {
+                node.clock.observe(announce.header().stamp().millis(), wallMillis());
+                node.heard.add(announce.header().id());
+            }
+            apply(index, node.coordinator.messageReceived(0, nodes.get(from).id, message));
+        }
+
+        private void commit(Node node) {
+            FileOrder.Key key = node.receiving.remove(random.nextInt(node.receiving.size()));
+            if (node.order.outcome(key).isEmpty()) {
+                node.order.record(key, new FileOrder.Outcome("", ""));
+                node.file = key.transfer();
+            }
+        }
+
+        /** Delivers one message or commits one file; false if there is nothing to do. */
+        private boolean step() {
+            List<Runnable> steps = new ArrayList<>();
+            IntStream.range(0, MEMBERS).forEach(index -> {
+                Node node = nodes.get(index);
+                if (!node.fromParent.isEmpty()) {
+                    steps.add(() -> deliver(index, index - 1, node.fromParent.remove()));
+                }
+                if (!node.fromChild.isEmpty()) {
+                    steps.add(() -> deliver(index, index + 1, node.fromChild.remove()));
+                }
+                if (!node.receiving.isEmpty()) {
+                    steps.add(() -> commit(node));
+                }
+            });
+            if (!steps.isEmpty()) {
+                steps.get(random.nextInt(steps.size())).run();
+            }
+            return !steps.isEmpty();
+        }
+
+        void run(int steps) {
+            IntStream.range(0, steps).forEach(unused -> step());
+        }
+
+        void runUntilHeard(int index, TransferHeader header) {
+            while (!nodes.get(index).heard.contains(header.id())) {
+                assertThat(step()).as("seed=%d: %s arrives", seed, header.id()).isTrue();
+            }
+        }
+
+        /** Runs to the end, and asserts that all members but its source have the file. */
+        void assertAllHave(TransferHeader header) {
+            for (int steps = 0; step(); steps++) {
+                assertThat(steps).as("seed=%d: steps", seed).isLessThan(10_000);
+            }
+            assertThat(nodes.stream()
+                            .filter(node -> !node.id.name().equals(header.id().source()))
+                            .map(node -> node.file))
+                    .as("seed=%d", seed)
+                    .containsOnly(header.id().toString());
+        }
+    }
+}
