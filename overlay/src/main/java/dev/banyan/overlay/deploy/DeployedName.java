@@ -2,6 +2,7 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -231,9 +232,10 @@ final class DeployedName {
         if (!content.file().isEmpty()) {
             return List.of();
         }
-        Optional<StoredVersion> running = versions.current();
+        // By the link, because the running version's metadata may be damaged.
+        Optional<Path> running = StoredName.linkedVersion(path());
         List<String> inherited = new ArrayList<>(Sharing.minus(
-                running.isEmpty() ? List.of() : new SharedPaths(running.get().directory()).linked(),
+                running.isEmpty() ? List.of() : new SharedPaths(running.get()).linked(),
                 intent.sharing().unshared()));
         if (isReturn(content, intent)) {
             inherited.addAll(new SharedPaths(version.directory()).linked());

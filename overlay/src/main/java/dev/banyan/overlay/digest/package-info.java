@@ -1,4 +1,4 @@
-/** SHA-256 and the canonical encoding of signed data, for all layers, including the pure cores. Depends only on the JDK. */
+/** SHA-256, checksums and the canonical encoding of signed data, for all layers, including the pure cores. Depends only on the JDK. */
 @NullMarked
 package dev.banyan.overlay.digest;
 

@@ -1,10 +1,12 @@
 package dev.banyan.overlay.hook;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.banyan.overlay.bulk.disk.Digests;
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.durable.AtomicFile;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
@@ -48,7 +50,8 @@ final class HookRecords {
     /** Waits until the note is on disk. */
     void write(HookRecord note) throws IOException {
         AtomicFile.at(directory).createDirectories();
-        AtomicFile.at(fileOf(note.target(), note.transfer())).write(Json.MAPPER.writeValueAsBytes(note));
+        AtomicFile.at(fileOf(note.target(), note.transfer()))
+                .write(Checksum.append(Json.MAPPER.writeValueAsBytes(note)));
     }
 
     void remove(HookRecord note) {
@@ -84,14 +87,26 @@ final class HookRecords {
         return notes;
     }
 
+    private static void discard(Path file) {
+        try {
+            Files.deleteIfExists(file);
+        } catch (IOException e) {
+            LOG.warn("cannot delete the hook record {}: {}", file, e.toString());
+        }
+    }
+
     private static Optional<HookRecord> read(Path file) {
         try {
-            HookRecord note = Json.MAPPER.readValue(Files.readAllBytes(file), HookRecord.class);
+            HookRecord note = Json.MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), HookRecord.class);
             if (note.format() != HookRecord.FORMAT) {
                 throw new IOException("unsupported format " + note.format() + ", expected " + HookRecord.FORMAT);
             }
             return Optional.of(note);
         } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (Checksum.MismatchException | JsonProcessingException e) {
+            LOG.error("a pending hook may not run: discarding the damaged record {}: {}", file, e.getMessage());
+            discard(file);
             return Optional.empty();
         } catch (IOException e) {
             LOG.error("a pending hook may not run: cannot read {}: {}", file, e.toString());

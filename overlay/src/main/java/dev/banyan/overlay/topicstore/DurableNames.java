@@ -2,6 +2,7 @@ package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.io.IOException;
@@ -64,10 +65,11 @@ final class DurableNames {
         String fileName = String.valueOf(file.getFileName());
         String name = fileName.substring(0, fileName.length() - SUFFIX.length());
         try {
-            ReadPosition.Saved saved = CODEC.decode(ByteBuffer.wrap(Files.readAllBytes(file)));
+            ReadPosition.Saved saved = CODEC.decode(ByteBuffer.wrap(Checksum.verify(Files.readAllBytes(file))));
             Encoding.checkVersion(saved.version(), ReadPosition.VERSION);
             positions.put(name, ReadPosition.restore(saved));
         } catch (IOException | RuntimeException e) {
+            LOG.warn("the durable name {} is unusable: cannot read {}: {}", name, file, e.getMessage());
             unreadable.put(name, "cannot read " + file + ": " + e.getMessage());
         }
     }
@@ -198,7 +200,7 @@ final class DurableNames {
         position.dirty = false;
         disk.execute(() -> {
             try {
-                file(name).write(Encoding.encode(CODEC, saved));
+                file(name).write(Checksum.append(Encoding.encode(CODEC, saved)));
                 host.loop().execute(done);
             } catch (IOException e) {
                 host.loop()

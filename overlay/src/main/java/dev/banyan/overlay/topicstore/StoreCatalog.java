@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.io.IOException;
@@ -43,7 +44,7 @@ final class StoreCatalog {
                 .filter(Files::exists)
                 .ifPresent(file -> {
                     try {
-                        learn(Files.readAllBytes(file));
+                        learn(Checksum.verify(Files.readAllBytes(file)));
                     } catch (IOException e) {
                         LOG.warn("ignoring {}: {}", file, e.toString());
                     }
@@ -132,7 +133,7 @@ final class StoreCatalog {
 
     private void save() {
         try {
-            AtomicFile.at(host.createPath(FILE)).write(export(Integer.MAX_VALUE));
+            AtomicFile.at(host.createPath(FILE)).write(Checksum.append(export(Integer.MAX_VALUE)));
         } catch (IOException e) {
             LOG.warn("cannot save the list of storing nodes: {}", e.toString());
         }

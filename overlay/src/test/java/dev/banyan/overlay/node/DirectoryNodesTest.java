@@ -242,7 +242,7 @@ class DirectoryNodesTest {
         Nodes.Party party = party("skew").receiveEverywhere();
         Nodes.assertVerified(party.at("a").send(build("skew-first", 1)), "b", "c");
         Path state = party.target("c").resolve("app.versions/banyan-state");
-        Files.writeString(state, Files.readString(state).replace("\"appliedMillis\":", "\"appliedMillis\":1"));
+        Files.writeString(state, Files.readAllLines(state).get(0).replace("\"appliedMillis\":", "\"appliedMillis\":1"));
         Path next = build("skew-next", 2);
 
         Nodes.assertVerified(party.at("a").send(next), "b", "c");

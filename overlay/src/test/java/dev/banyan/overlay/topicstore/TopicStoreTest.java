@@ -5,10 +5,12 @@ import static dev.banyan.overlay.topicstore.StoreRig.stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.FileDamage;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.live.core.TopicFilter;
 import io.netty.buffer.Unpooled;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -214,6 +216,41 @@ class TopicStoreTest {
                 .isEqualTo(new StoreMessage.ListStreams(List.of("orders.eu"), 9, 5, Set.of(), true));
         assertThatThrownBy(() -> names.claim("damaged", "orders.eu"))
                 .hasMessageContainingAll("damaged.json", "--delete");
+    }
+
+    @Test
+    void aDamagedPositionIsNeverResumed() throws Exception {
+        Path file = Files.createDirectory(directory.resolve("subscribers")).resolve("billing.json");
+        Files.writeString(file, """
+    {"version":1,"key":"orders.eu","sinceMicros":5,"owesNotice":false,"starts":[],
+    "cursors":[{"store":7,"revision":1,"forgotten":0,"epoch":{"run":3,"outages":1}}],"bookmarks":[],"finished":[]}""");
+        DurableNames names = new DurableNames(rig.context.host, Runnable::run);
+        ReadPosition.Saved intact =
+                names.claim("billing", "orders.eu").orElseThrow().save();
+        names.release("billing", new CompletableFuture<>());
+
+        FileDamage.forEach(
+                file,
+                () -> assertThat(new DurableNames(rig.context.host, Runnable::run)
+                                .positions()
+                                .values())
+                        .allSatisfy(position -> assertThat(position.save()).isEqualTo(intact)));
+        assertThat(new DurableNames(rig.context.host, Runnable::run).positions())
+                .containsOnlyKeys("billing");
+    }
+
+    @Test
+    void aDamagedListInventsNoStore() throws Exception {
+        StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run, 0);
+        catalog.learn("""
+    {"version":1,"stores":[{"node":"c","id":7,"address":"x","patterns":["orders.>"],
+    "maxAgeMillis":60000,"offlineSinceMillis":0}]}""".getBytes(StandardCharsets.UTF_8));
+
+        FileDamage.forEach(
+                directory.resolve("stores.json"),
+                () -> assertThat(new StoreCatalog(rig.context.host, unsaved -> {}, 0).all())
+                        .isSubsetOf(catalog.all()));
+        assertThat(new StoreCatalog(rig.context.host, unsaved -> {}, 0).all()).hasSize(1);
     }
 
     @Test

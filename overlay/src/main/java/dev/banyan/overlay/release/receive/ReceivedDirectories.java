@@ -196,7 +196,15 @@ public final class ReceivedDirectories implements DirectoryStore {
     @Override
     public Optional<SourceContent> previous(Path target) throws IOException {
         Optional<StoredVersion> current = new Versions(target, opener).current();
-        return current.isEmpty() ? Optional.empty() : Optional.of(current.get().open(opener));
+        try {
+            return current.isEmpty()
+                    ? Optional.empty()
+                    : Optional.of(current.get().open(opener));
+        } catch (IOException e) {
+            Path manifest = Versions.manifestIn(current.orElseThrow().directory());
+            LOG.warn("cannot reuse the current version of {}: cannot read {}: {}", target, manifest, e.getMessage());
+            return Optional.empty();
+        }
     }
 
     @Override

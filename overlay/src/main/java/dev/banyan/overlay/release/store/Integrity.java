@@ -73,7 +73,7 @@ public final class Integrity {
         return paths;
     }
 
-    private static ManifestReader entries(StoredVersion version, FileChannel manifest) throws IOException {
+    static ManifestReader entries(StoredVersion version, FileChannel manifest) throws IOException {
         return ManifestIndex.of(
                         (position, length, into) -> Positional.read(manifest, position, length, into),
                         manifest.size(),

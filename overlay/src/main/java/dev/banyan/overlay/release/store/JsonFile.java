@@ -1,16 +1,19 @@
 package dev.banyan.overlay.release.store;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.durable.AtomicFile;
+import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Reads and writes the metadata files of versions. Unknown fields are ignored. Blocking. */
+/** Reads and writes the metadata files of versions: a JSON value and its {@link Checksum}. Unknown fields are ignored. Blocking. */
 public final class JsonFile {
     private static final ObjectMapper MAPPER = JsonMapper.builder()
             .addModule(new Jdk8Module())
@@ -20,11 +23,18 @@ public final class JsonFile {
     private JsonFile() {}
 
     public static <T> T read(Path file, Class<T> type) throws IOException {
-        T value = MAPPER.readValue(Files.readAllBytes(file), type);
+        T value = MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), type);
         if (value == null) {
             throw new IOException(file + " does not contain a JSON object");
         }
         return value;
+    }
+
+    /** Whether {@link #read} has failed because of damage, rather than an I/O error or a later format. */
+    static boolean isDamage(IOException failure) {
+        return failure instanceof Checksum.MismatchException
+                || failure instanceof JsonProcessingException
+                || failure instanceof CharConversionException;
     }
 
     public static void requireFormat(int found, int known) throws IOException {
@@ -40,6 +50,6 @@ public final class JsonFile {
 
     /** As {@link #write(Path, Object)}, with another opener. */
     public static void write(Path file, Object value, FileOpener opener) throws IOException {
-        AtomicFile.at(file, opener).write(MAPPER.writeValueAsBytes(value));
+        AtomicFile.at(file, opener).write(Checksum.append(MAPPER.writeValueAsBytes(value)));
     }
 }

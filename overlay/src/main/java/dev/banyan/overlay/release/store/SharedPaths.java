@@ -2,16 +2,21 @@ package dev.banyan.overlay.release.store;
 
 import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.durable.AtomicFile;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -28,6 +33,7 @@ import org.slf4j.LoggerFactory;
  */
 public record SharedPaths(Path holder) {
 
+    private static final Logger LOG = LoggerFactory.getLogger(SharedPaths.class);
     private static final String SHIPPED = "shipped";
     private static final String LIST = "shared";
 
@@ -42,9 +48,34 @@ public record SharedPaths(Path holder) {
 
     /** The paths that are linked. */
     public List<String> linked() throws IOException {
-        return Files.exists(holder.resolve(LIST))
-                ? List.of(JsonFile.read(holder.resolve(LIST), String[].class))
-                : List.of();
+        Path list = holder.resolve(LIST);
+        try {
+            return Files.exists(list) ? List.of(JsonFile.read(list, String[].class)) : List.of();
+        } catch (IOException e) {
+            if (!JsonFile.isDamage(e)) {
+                throw e;
+            }
+            LOG.warn("{} is damaged, so the version is searched for its links: {}", list, e.getMessage());
+            return findLinks();
+        }
+    }
+
+    private List<String> findLinks() throws IOException {
+        Path versions = Objects.requireNonNull(holder.getParent());
+        Path storage = versions.resolveSibling(StoredName.ofVersions(versions) + SharedStorage.SUFFIX);
+        Path files = Versions.filesIn(holder);
+        List<String> paths = new ArrayList<>();
+        try (Stream<Path> links = Files.find(files, Integer.MAX_VALUE, (path, facts) -> facts.isSymbolicLink())) {
+            for (Path link : links.sorted().toList()) {
+                Path relative = files.relativize(link);
+                if (isOwnLink(link, relative, storage)) {
+                    paths.add(relative.toString());
+                }
+            }
+        } catch (UncheckedIOException e) {
+            throw e.getCause();
+        }
+        return paths;
     }
 
     /** Whether these paths are linked, themselves or through a parent, and all links are intact. */
@@ -189,7 +220,7 @@ public record SharedPaths(Path holder) {
             step.run();
         } finally {
             if (isOpened && !parent.setWritable(false)) {
-                LoggerFactory.getLogger(SharedPaths.class).warn("cannot make {} read-only again", parent);
+                LOG.warn("cannot make {} read-only again", parent);
             }
         }
     }

@@ -4,6 +4,8 @@ import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.manifest.ManifestReader;
+import dev.banyan.overlay.release.manifest.RawNames;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -12,6 +14,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A complete version on disk.
@@ -20,6 +24,8 @@ import java.util.Set;
  * @param lastUse when it arrived or stopped being current
  */
 public record StoredVersion(int number, Path directory, VersionMetadata metadata, Instant lastUse) {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredVersion.class);
+
     /** Contains the name of the only file, if the version was deployed as a single file. */
     private static final String FILE = "file";
 
@@ -55,9 +61,25 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
 
     /** The directory or file to which the name points while this version is current. */
     public Path linkTarget() throws IOException {
-        return Files.exists(directory.resolve(FILE))
-                ? files().resolve(JsonFile.read(directory.resolve(FILE), String.class))
-                : files();
+        Path file = directory.resolve(FILE);
+        try {
+            return Files.exists(file) ? files().resolve(JsonFile.read(file, String.class)) : files();
+        } catch (IOException e) {
+            if (!JsonFile.isDamage(e)) {
+                throw e;
+            }
+            LOG.warn("{} is damaged, so the manifest supplies the name: {}", file, e.getMessage());
+            return onlyFile();
+        }
+    }
+
+    private Path onlyFile() throws IOException {
+        try (FileChannel manifest = openManifest(FileOpener.SYSTEM)) {
+            ManifestReader entries = Integrity.entries(this, manifest);
+            // The first entry is the directory itself.
+            entries.next();
+            return files().resolve(RawNames.toPath(entries.next().path()));
+        }
     }
 
     /** Makes {@link #linkTarget} a file in the version, or the whole version if the name is empty. */

@@ -94,11 +94,26 @@ public final class Versions {
                 Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
                 versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(metadata), lastUse));
             } catch (IOException e) {
-                LOG.warn("{} is not a usable version of {}: {}", path, target, e.toString());
+                LOG.warn("ignoring a version of {}: cannot read {}: {}", target, path.resolve(ABOUT), e.toString());
             }
         }
         versions.sort(Comparator.comparingInt(StoredVersion::number));
         return versions;
+    }
+
+    /** The directories of the versions that {@link #all} omits because their metadata is damaged. */
+    private List<Path> damaged() throws IOException {
+        List<Path> damaged = new ArrayList<>();
+        for (Path path : layout.entries(NUMBER)) {
+            try {
+                VersionMetadata.read(path.resolve(ABOUT));
+            } catch (IOException e) {
+                if (JsonFile.isDamage(e)) {
+                    damaged.add(path);
+                }
+            }
+        }
+        return damaged;
     }
 
     private static int numberOf(Path version) {
@@ -236,6 +251,10 @@ public final class Versions {
                 setLastUse(replaced.get(), Instant.ofEpochMilli(used.lastUseMillis()));
             }
         }
+        Optional<Path> linked = StoredName.linkedVersion(target);
+        if (replaced.isEmpty() && linked.isPresent() && damaged().contains(linked.get())) {
+            Files.setLastModifiedTime(linked.get().resolve(ABOUT), FileTime.from(Instant.now()));
+        }
         // Nodes that share the receive directory switch to the same release together, each under its own number.
         Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
         Path receiveDirectory = parent.resolve("..").normalize();
@@ -267,13 +286,17 @@ public final class Versions {
         Files.setLastModifiedTime(version.directory().resolve(ABOUT), FileTime.from(time));
     }
 
-    /** Deletes the {@link History#prunable} versions, and what an interrupted deletion has left. */
+    /** Deletes the {@link History#prunable} versions, those with damaged metadata, and what an interrupted deletion has left. */
     public void sweep(Instant now, Pins pins) throws IOException {
         synchronized (lock()) {
             List<StoredVersion> all = all();
-            for (StoredVersion version : unpinned(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
-                LOG.info("pruning version {} of {}", version.asVersion().id().shortText(), target);
-                retire(version);
+            if (!isCurrentUnreadable(all)) {
+                for (StoredVersion version : unpinned(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
+                    LOG.info(
+                            "pruning version {} of {}", version.asVersion().id().shortText(), target);
+                    retire(version.directory());
+                }
+                retireDamaged(now.minus(History.GRACE));
             }
         }
         deleteRemoved();
@@ -282,10 +305,27 @@ public final class Versions {
         }
     }
 
+    /** The history then has no current version, as if the user had removed the name, and would keep none for a rollback. */
+    private boolean isCurrentUnreadable(List<StoredVersion> all) throws IOException {
+        return currentOf(all).isEmpty()
+                && StoredName.linkedVersion(target).filter(Files::exists).isPresent();
+    }
+
+    private void retireDamaged(Instant usedBefore) throws IOException {
+        for (Path version : damaged()) {
+            if (Files.getLastModifiedTime(version.resolve(ABOUT)).toInstant().isBefore(usedBefore)) {
+                LOG.info("pruning the damaged version {}", version);
+                retire(version);
+            }
+        }
+    }
+
     /** The {@link History#surplus} versions that are not pinned. */
     List<StoredVersion> surplus(Pins pins) throws IOException {
         List<StoredVersion> all = all();
-        return unpinned(all, historyOf(all).surplus(), pins);
+        return isCurrentUnreadable(all)
+                ? List.of()
+                : unpinned(all, historyOf(all).surplus(), pins);
     }
 
     private List<StoredVersion> unpinned(List<StoredVersion> all, List<Version> candidates, Pins pins)
@@ -324,16 +364,17 @@ public final class Versions {
                 AtomicFile.at(target, opener).delete();
             }
             for (StoredVersion version : all()) {
-                retire(version);
+                retire(version.directory());
             }
+            retireDamaged(Instant.MAX);
         }
         sweep(Instant.EPOCH, Pins.NONE);
     }
 
     /** The rename is durable before any file is deleted, so that a partly deleted version never regains its number. */
-    private void retire(StoredVersion version) throws IOException {
-        AtomicFile.at(version.directory().resolveSibling(version.number() + REMOVED), opener)
-                .moveFrom(version.directory());
+    private void retire(Path version) throws IOException {
+        AtomicFile.at(version.resolveSibling(numberOf(version) + REMOVED), opener)
+                .moveFrom(version);
     }
 
     private void deleteRemoved() throws IOException {

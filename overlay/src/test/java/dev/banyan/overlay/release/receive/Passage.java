@@ -62,7 +62,7 @@ public final class Passage {
     }
 
     /** The same, sent at that time. */
-    Passage sentAt(long millis) {
+    public Passage sentAt(long millis) {
         return new Passage(sent, header.as(header.fileName(), new TransferKind.Release(sent.header(), millis)));
     }
 

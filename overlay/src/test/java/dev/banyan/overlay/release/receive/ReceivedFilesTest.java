@@ -193,7 +193,7 @@ class ReceivedFilesTest {
     void aReceiptThatIsDamagedOrOfAnotherFormatIsDiscarded(String format) throws IOException {
         finish(announce("a", 1), "sent");
         Path receipt = receipts().get(0);
-        Files.writeString(receipt, Files.readString(receipt).replace("\"format\":1,", format));
+        Files.writeString(receipt, Files.readAllLines(receipt).get(0).replace("\"format\":1,", format));
 
         restart();
 
