@@ -1,5 +1,6 @@
 package dev.banyan.overlay.records;
 
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.records.core.DurableRecord;
@@ -51,11 +52,12 @@ public final class RecordCodec {
                 });
     }
 
-    /** Returns the content of a record's file: the format, the digest and the record in Base64, each on a line. */
+    /** Returns the content of a record's file: the format, the digest and the record in Base64, each on a line. The digest does not cover the proof, so the record has a checksum. */
     public static String toText(DurableRecord record) {
         return FILE_FORMAT + "\n" + record.stamp().digest() + "\n"
                 + Base64.getEncoder()
-                        .encodeToString(write(new FieldWriter(), record).toBytes()) + "\n";
+                        .encodeToString(
+                                Checksum.append(write(new FieldWriter(), record).toBytes())) + "\n";
     }
 
     /** Parses the result of {@link #toText}, with any line endings. Does not verify the signature. */
@@ -68,12 +70,25 @@ public final class RecordCodec {
         if (lines.size() < 3 || !lines.get(0).equals(FILE_FORMAT)) {
             throw new IllegalArgumentException("it does not start with '" + FILE_FORMAT + "', or is truncated");
         }
-        DurableRecord record =
-                record(new FieldReader(Base64.getDecoder().decode(String.join("", lines.subList(2, lines.size())))));
+        DurableRecord record = stored(Base64.getDecoder().decode(String.join("", lines.subList(2, lines.size()))));
         if (!record.stamp().digest().equals(lines.get(1))) {
             throw new IllegalArgumentException("its content does not match its digest");
         }
         return record;
+    }
+
+    private static DurableRecord stored(byte[] bytes) {
+        try {
+            FieldReader in = new FieldReader(Checksum.verify(bytes));
+            DurableRecord record = record(in);
+            // A lost Base64 digit garbles both the proof and the checksum.
+            if (in.hasMore()) {
+                throw new IllegalArgumentException("its checksum is unreadable");
+            }
+            return record;
+        } catch (Checksum.MismatchException e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
     }
 
     private static void write(FieldWriter out, RecordStamp stamp) {
