@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.security.SecretFiles;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -39,14 +40,17 @@ public record ReleaseSignature(TransferSignature signature, int chunkBytes) {
         try {
             List<String> lines = Files.readAllLines(files.resolveSibling(FILE));
             if (lines.size() != 3 || !lines.get(0).equals(FORMAT)) {
-                return Optional.empty();
+                throw new IllegalArgumentException("it does not start with '" + FORMAT + "', or is truncated");
             }
             TransferSignature signature = new TransferSignature(
                     Base64.getDecoder().decode(lines.get(1)),
                     Base64.getDecoder().decode(lines.get(2)));
             return Optional.of(new ReleaseSignature(
                     signature, (int) Statement.decode(signature.statement()).chunkBytes()));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
         } catch (IOException | IllegalArgumentException e) {
+            LOG.warn("ignoring {}: {}", files.resolveSibling(FILE), e.toString());
             return Optional.empty();
         }
     }

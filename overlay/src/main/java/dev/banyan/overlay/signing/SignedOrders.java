@@ -3,6 +3,7 @@ package dev.banyan.overlay.signing;
 import dev.banyan.overlay.bulk.SourceCheck;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.durable.AtomicFile;
@@ -11,6 +12,7 @@ import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.PeerTrust;
 import dev.banyan.overlay.security.SecretFiles;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -39,6 +41,7 @@ import org.slf4j.LoggerFactory;
 final class SignedOrders {
     private static final Logger LOG = LoggerFactory.getLogger(SignedOrders.class);
     private static final String FORMAT = "banyan-signed 1";
+    private static final String REPLAY_RISK = "a replay of an earlier transfer may be accepted";
     private static final int NAME_LOCKS = 64;
     private static final int SOURCES_MAX = 100_000;
     private static final Duration SWEEP_EVERY = Duration.ofDays(1);
@@ -55,6 +58,30 @@ final class SignedOrders {
      */
     private record Position(
             TransferId id, long sentMillis, boolean done, Instant until, String keyId, Instant certified) {
+        /** Throws {@link IllegalArgumentException} if the line is damaged. */
+        static Position parse(String line) {
+            try {
+                byte[] verified = Checksum.verify(line.getBytes(StandardCharsets.UTF_8));
+                String[] fields = new String(verified, StandardCharsets.UTF_8).split(" ", -1);
+                return new Position(
+                        TransferId.parse(fields[0]),
+                        Long.parseLong(fields[1]),
+                        fields[2].equals("done"),
+                        Instant.parse(fields[3]),
+                        fields[4],
+                        Instant.parse(fields[5]));
+            } catch (Checksum.MismatchException | IndexOutOfBoundsException | DateTimeException e) {
+                throw new IllegalArgumentException(e.getMessage(), e);
+            }
+        }
+
+        /** The checksum is a further field, which earlier releases ignore. */
+        String line() {
+            String fields =
+                    id + " " + sentMillis + (done ? " done " : " started ") + until + " " + keyId + " " + certified;
+            return new String(Checksum.append(fields.getBytes(StandardCharsets.UTF_8), ' '), StandardCharsets.UTF_8);
+        }
+
         Position finished() {
             return new Position(id, sentMillis, true, until, keyId, certified);
         }
@@ -152,7 +179,7 @@ final class SignedOrders {
         return locks.get(Math.floorMod(key.hashCode(), NAME_LOCKS));
     }
 
-    /** In the order in which the transfers took effect. */
+    /** In the order in which the transfers took effect. Damaged lines are skipped, because they would block the name forever. */
     private List<Position> read(String key) throws StoreException {
         if (directory.isEmpty()) {
             synchronized (inMemory) {
@@ -160,31 +187,31 @@ final class SignedOrders {
             }
         }
         Path file = directory.get().resolve(key);
+        List<String> lines;
         try {
-            List<String> lines = Files.readAllLines(file);
-            if (lines.indexOf(FORMAT) != 0) {
-                throw new IllegalArgumentException("it does not start with '" + FORMAT + "'");
-            }
-            return lines.stream()
-                    .skip(1)
-                    .limit(SOURCES_MAX)
-                    .map(line -> line.split(" ", -1))
-                    .map(fields -> new Position(
-                            TransferId.parse(fields[0]),
-                            Long.parseLong(fields[1]),
-                            fields[2].equals("done"),
-                            Instant.parse(fields[3]),
-                            fields[4],
-                            Instant.parse(fields[5])))
+            lines = new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
+                    .lines()
                     .toList();
         } catch (NoSuchFileException e) {
             return List.of();
-        } catch (IOException | IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+        } catch (IOException e) {
             throw new StoreException(
                     StoreException.Kind.IO,
                     "cannot check for a replay, because " + file + " is unreadable (" + e.getMessage() + "); delete it",
                     e);
         }
+        if (lines.indexOf(FORMAT) != 0) {
+            LOG.warn("{} is damaged: it does not start with '{}'; {}", file, FORMAT, REPLAY_RISK);
+        }
+        List<Position> positions = new ArrayList<>();
+        for (String line : lines.stream().skip(1).limit(SOURCES_MAX).toList()) {
+            try {
+                positions.add(Position.parse(line));
+            } catch (IllegalArgumentException e) {
+                LOG.warn("ignoring a damaged line of {}: {}; {}", file, e.getMessage(), REPLAY_RISK);
+            }
+        }
+        return positions;
     }
 
     /** @param required whether a failure must stop the transfer */
@@ -199,10 +226,8 @@ final class SignedOrders {
             }
             return;
         }
-        String text = positions.stream()
-                .map(one -> one.id() + " " + one.sentMillis() + (one.done() ? " done " : " started ") + one.until()
-                        + " " + one.keyId() + " " + one.certified() + "\n")
-                .collect(Collectors.joining("", FORMAT + "\n", ""));
+        String text =
+                positions.stream().map(one -> one.line() + "\n").collect(Collectors.joining("", FORMAT + "\n", ""));
         try {
             SecretFiles.write(SecretFiles.Content.open(directory.get().resolve(key), text));
         } catch (IOException e) {

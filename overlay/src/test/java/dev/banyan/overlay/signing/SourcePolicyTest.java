@@ -4,6 +4,7 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.FileDamage;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
@@ -16,6 +17,8 @@ import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.overlay.security.Revocation;
 import dev.banyan.overlay.security.TestAuthority;
 import dev.banyan.tree.protocol.NodeId;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,6 +28,8 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SourcePolicyTest {
     private static final SourceSettings STRICT = new SourceSettings(true, List.of(), List.of(), Duration.ZERO);
@@ -83,6 +88,36 @@ class SourcePolicyTest {
         assertThatThrownBy(() -> receive(build, 4, 9)).hasMessageContaining("replay");
         receive(build, 6, 1);
         assertThat(commits).isEqualTo(2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"empty", "zeros", "later", "not UTF-8"})
+    void aDamagedPositionDoesNotBlockItsName(String damage) throws Exception {
+        NodeTls build = authority.tls("build", "jdk");
+        receive(build, 5, 2);
+        Path file = FileDamage.onlyFile(directory.resolve("signed"));
+        String text = Files.readString(file);
+        String damaged = switch (damage) {
+            case "empty" -> "";
+            case "zeros" -> "\0".repeat(text.length());
+            case "later" -> text.replace("build/5/", "build/7/");
+            default -> text.replace("build/5/", "build/\u00b5/");
+        };
+        Files.writeString(file, damaged, StandardCharsets.ISO_8859_1);
+
+        receive(build, 5, 3);
+
+        assertThatThrownBy(() -> receive(build, 5, 2)).hasMessageContaining("rejected as a replay");
+    }
+
+    @Test
+    void aPositionWithoutAChecksumStillRejectsAReplay() throws Exception {
+        NodeTls build = authority.tls("build", "jdk");
+        receive(build, 5, 2);
+        Path file = FileDamage.onlyFile(directory.resolve("signed"));
+        Files.writeString(file, Files.readString(file).replaceAll(" crc32c:.*", ""));
+
+        assertThatThrownBy(() -> receive(build, 5, 2)).hasMessageContaining("rejected as a replay");
     }
 
     @Test
