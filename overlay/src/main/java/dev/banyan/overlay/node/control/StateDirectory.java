@@ -161,8 +161,9 @@ public final class StateDirectory implements AutoCloseable {
     public long nextIncarnation(long nowMillis) {
         Path file = directory.resolve("incarnation");
         try {
-            long next = Math.max(nowMillis, last(file) + 1);
-            AtomicFile.at(file).write(Long.toString(next));
+            IncarnationFile last = new IncarnationFile(file);
+            long next = Math.max(nowMillis, last.read() + 1);
+            last.write(next);
             return next;
         } catch (IOException e) {
             throw cannot("write", file, e);
@@ -285,27 +286,6 @@ public final class StateDirectory implements AutoCloseable {
             }
         } catch (IOException e) {
             LOG.warn("cannot save {}: {}", file, e.toString());
-        }
-    }
-
-    private static long last(Path file) throws IOException {
-        if (!Files.exists(file)) {
-            return 0;
-        }
-        String text = Files.size(file) > TEXT_MAX
-                ? "more than a number"
-                : Files.readString(file).strip();
-        if (text.isEmpty()) {
-            LOG.warn("{} is empty, possibly after a power failure; deriving the incarnation from the clock", file);
-            return 0;
-        }
-        try {
-            return Long.parseLong(text);
-        } catch (NumberFormatException e) {
-            throw new OverlayException(
-                    file.toAbsolutePath() + " must contain a number, was '" + text
-                            + "'; delete it, unless this node has run with a clock that was ahead",
-                    e);
         }
     }
 

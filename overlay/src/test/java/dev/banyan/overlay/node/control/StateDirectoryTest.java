@@ -3,6 +3,7 @@ package dev.banyan.overlay.node.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.FileDamage;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.node.Nodes;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class StateDirectoryTest {
     @TempDir
@@ -130,14 +133,33 @@ class StateDirectoryTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"incarnation", "incarnation.copy"})
+    void theIncarnationSurvivesDamageToEitherFile(String name) throws Exception {
+        long last = 1_700_000_012_345L;
+        IncarnationFile file = new IncarnationFile(directory.resolve("incarnation"));
+        file.write(last);
+
+        FileDamage.forEach(
+                directory.resolve(name), () -> assertThat(file.read()).isBetween(last, last + 10_000));
+    }
+
     @Test
-    void anIncarnationThatIsNoNumberIsNotGuessed() throws Exception {
-        Files.writeString(directory.resolve("incarnation"), "seven");
+    void aDamagedIncarnationWithoutACopyIsTakenFromTheClock() throws Exception {
+        Files.write(directory.resolve("incarnation"), new byte[13]);
         try (StateDirectory state = StateDirectory.take(directory, "n")) {
-            assertThatThrownBy(() -> state.nextIncarnation(1))
-                    .isInstanceOf(OverlayException.class)
-                    .hasMessageContaining("seven")
-                    .hasMessageContaining("incarnation");
+            assertThat(state.nextIncarnation(1_000)).isEqualTo(1_000);
+        }
+    }
+
+    @Test
+    void theIncarnationOfAnEarlierReleaseOverridesTheCopy() throws Exception {
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            state.nextIncarnation(1_700_000_012_345L);
+            assertThat(directory.resolve("incarnation")).hasContent("1700000012345");
+            Files.writeString(directory.resolve("incarnation"), "1700000567890");
+
+            assertThat(state.nextIncarnation(1)).isEqualTo(1_700_000_567_891L);
         }
     }
 }

@@ -32,6 +32,7 @@ public final class IdentityReset {
             AdminFiles.TOKEN,
             AdminFiles.ADDRESS,
             "incarnation",
+            "incarnation.copy",
             "members",
             "contacts",
             "cores",

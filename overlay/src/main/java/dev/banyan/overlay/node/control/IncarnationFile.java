@@ -1,0 +1,89 @@
+package dev.banyan.overlay.node.control;
+
+import dev.banyan.overlay.digest.Checksum;
+import dev.banyan.overlay.durable.AtomicFile;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores a node's last incarnation. Earlier releases accept only a number in the file, so the checksum is in a copy beside it, which they do
+ * not update. Blocking.
+ */
+record IncarnationFile(Path file) {
+    private static final Logger LOG = LoggerFactory.getLogger(IncarnationFile.class);
+    private static final String COPY_FORMAT = "banyan-incarnation 1\n";
+    private static final int BYTES_MAX = 64;
+
+    /** A smaller lead over the copy does no harm, and an earlier release causes it if it starts with a clock that was set back. */
+    private static final long LEAD_MILLIS_MAX = 10_000;
+
+    private Path copy() {
+        return file.resolveSibling(file.getFileName() + ".copy");
+    }
+
+    void write(long incarnation) throws IOException {
+        AtomicFile.at(file).write(Long.toString(incarnation));
+        AtomicFile.at(copy()).write(Checksum.append((COPY_FORMAT + incarnation).getBytes(StandardCharsets.US_ASCII)));
+    }
+
+    /** Returns 0 if the file has been deleted, or if both it and the copy are damaged. */
+    long read() throws IOException {
+        if (!Files.exists(file)) {
+            return 0;
+        }
+        OptionalLong stored = number(new String(bytesOf(file), StandardCharsets.US_ASCII).strip());
+        long copied = readCopy();
+        if (stored.isEmpty() || isOneDigitAhead(stored.getAsLong(), copied)) {
+            LOG.warn("{} is damaged; deriving the incarnation from {}", file, copied > 0 ? copy() : "the clock");
+            return copied;
+        }
+        return Math.max(stored.getAsLong(), copied);
+    }
+
+    private long readCopy() throws IOException {
+        if (!Files.exists(copy())) {
+            return 0;
+        }
+        try {
+            String text = new String(Checksum.verify(bytesOf(copy())), StandardCharsets.US_ASCII);
+            OptionalLong copied =
+                    text.startsWith(COPY_FORMAT) ? number(text.substring(COPY_FORMAT.length())) : OptionalLong.empty();
+            if (copied.isEmpty()) {
+                LOG.warn("ignoring {}: it has an unknown format", copy());
+            }
+            return copied.orElse(0);
+        } catch (Checksum.MismatchException e) {
+            LOG.warn("ignoring {}: {}", copy(), e.getMessage());
+            return 0;
+        }
+    }
+
+    /** A flipped bit changes one digit, whereas the start time of an earlier release differs in several. */
+    private static boolean isOneDigitAhead(long stored, long copied) {
+        String one = Long.toString(stored);
+        String other = Long.toString(copied);
+        return stored - copied > LEAD_MILLIS_MAX
+                && one.length() == other.length()
+                && IntStream.range(0, one.length())
+                                .filter(index -> one.charAt(index) != other.charAt(index))
+                                .count()
+                        == 1;
+    }
+
+    private static byte[] bytesOf(Path file) throws IOException {
+        try (InputStream in = Files.newInputStream(file)) {
+            return in.readNBytes(BYTES_MAX);
+        }
+    }
+
+    private static OptionalLong number(String text) {
+        return text.matches("[0-9]{1,18}") ? OptionalLong.of(Long.parseLong(text)) : OptionalLong.empty();
+    }
+}
