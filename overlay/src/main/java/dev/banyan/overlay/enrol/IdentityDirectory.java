@@ -14,6 +14,7 @@ import dev.banyan.overlay.security.Signer;
 import dev.banyan.tree.config.Durations;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPair;
@@ -24,12 +25,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The directory {@code identity} in a node's state directory. The certificate is written last, so a node has joined exactly if it exists. A node with
  * certificates from {@code banyan ca} stores only the issuer's location here. All methods block.
  */
 public record IdentityDirectory(Path path) {
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityDirectory.class);
     private static final int FORMAT = 1;
     private static final String DEPLOYERS = "deployers.conf";
     private static final String ADDRESS = "address.conf";
@@ -161,17 +166,19 @@ public record IdentityDirectory(Path path) {
 
     /** The settings that the node received when it joined, by their keys below {@code banyan}. */
     public Config enrolment() throws IOException {
-        return read("enrolment.conf")
+        return read("enrolment.conf", IdentityDirectory::requireEnrolment)
                 .orElseThrow(() -> new IOException(path + " is incomplete; restore it, or remove it and join again"));
+    }
+
+    private static Config requireEnrolment(Config config) {
+        List.of("name", "cluster", "role").forEach(config::getString);
+        List.of("seed-nodes", "edge-seeds").forEach(config::getStringList);
+        return config;
     }
 
     /** Empty if the node has joined at its first start, or with an earlier release. */
     public Optional<Address> address() throws IOException {
-        try {
-            return read(ADDRESS).map(config -> new Address(config.getString("host"), config.getBoolean("detected")));
-        } catch (ConfigException e) {
-            throw new IOException("cannot use " + path.resolve(ADDRESS) + ": " + e.getMessage(), e);
-        }
+        return read(ADDRESS, config -> new Address(config.getString("host"), config.getBoolean("detected")));
     }
 
     /** Stores the result of {@link #address}. */
@@ -181,12 +188,9 @@ public record IdentityDirectory(Path path) {
 
     /** The issuer, if this node knows one. */
     public Optional<IssuerLocation> issuer() throws IOException {
-        try {
-            return read("issuer.conf")
-                    .map(config -> new IssuerLocation(config.getStringList("addresses"), config.getString("key")));
-        } catch (ConfigException | IllegalArgumentException e) {
-            throw new IOException("cannot use " + path.resolve("issuer.conf") + ": " + e.getMessage(), e);
-        }
+        return read(
+                "issuer.conf",
+                config -> new IssuerLocation(config.getStringList("addresses"), config.getString("key")));
     }
 
     void remember(IssuerLocation issuer) throws IOException {
@@ -198,11 +202,15 @@ public record IdentityDirectory(Path path) {
         SecretFiles.write(content("declared.conf", Map.of("digest", issuer.keyId() + declared.digest())));
     }
 
-    boolean hasDeclared(IssuerLocation issuer, Declaration declaration) throws IOException {
-        return read("declared.conf")
-                .filter(config -> config.hasPath("digest")
-                        && config.getString("digest").equals(issuer.keyId() + declaration.digest()))
-                .isPresent();
+    /** False if the file is unreadable, so that the next declaration replaces it. */
+    boolean hasDeclared(IssuerLocation issuer, Declaration declaration) {
+        try {
+            return read("declared.conf", config -> config.getString("digest"))
+                    .equals(Optional.of(issuer.keyId() + declaration.digest()));
+        } catch (IOException e) {
+            LOG.warn("ignoring {}: {}", path.resolve("declared.conf"), String.valueOf(e.getCause()));
+            return false;
+        }
     }
 
     private Content content(String name, Map<String, Object> values) {
@@ -212,7 +220,7 @@ public record IdentityDirectory(Path path) {
         return Content.open(path.resolve(name), "format=" + FORMAT + "\n" + text);
     }
 
-    private Optional<Config> read(String name) throws IOException {
+    private <T> Optional<T> read(String name, Function<Config, T> reader) throws IOException {
         Path file = path.resolve(name);
         if (!Files.exists(file)) {
             return Optional.empty();
@@ -223,11 +231,14 @@ public record IdentityDirectory(Path path) {
             if (config.getInt("format") != FORMAT) {
                 throw new IOException("it has the newer format " + config.getInt("format") + "; upgrade Banyan");
             }
-            return Optional.of(config.withoutPath("format"));
+            return Optional.of(reader.apply(config.withoutPath("format")));
+        } catch (CharacterCodingException | ConfigException | IllegalArgumentException e) {
+            throw new IOException(
+                    file + " is damaged (" + e.getMessage()
+                            + "); restore it, or run 'banyan node reset' and join again",
+                    e);
         } catch (IOException e) {
             throw new IOException("cannot read " + file + ": " + SecretFiles.reason(e), e);
-        } catch (ConfigException e) {
-            throw new IOException("cannot read " + e.getMessage(), e);
         }
     }
 
@@ -241,6 +252,6 @@ public record IdentityDirectory(Path path) {
                 banyan.has("deploy.from") || !banyan.texts("receive.hook-from").isEmpty();
         return hasOwnPolicy
                 ? List.of()
-                : read(DEPLOYERS).map(config -> config.getStringList("from")).orElse(List.of());
+                : read(DEPLOYERS, config -> config.getStringList("from")).orElse(List.of());
     }
 }

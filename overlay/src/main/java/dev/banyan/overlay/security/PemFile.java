@@ -75,6 +75,9 @@ public record PemFile(Path file, List<Block> blocks) {
         }
         // PEM is ASCII, whatever code the remarks around it are in; in UTF-16 every other byte is 0.
         String text = new String(bytes, StandardCharsets.ISO_8859_1).replace("\0", "");
+        if (text.isEmpty()) {
+            throw new IOException("the file is empty or contains only zeros; restore it, or obtain a new one");
+        }
         List<Block> blocks = new ArrayList<>();
         Matcher matcher = BLOCK.matcher(text);
         while (matcher.find()) {

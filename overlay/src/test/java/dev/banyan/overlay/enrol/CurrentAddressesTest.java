@@ -23,7 +23,9 @@ class CurrentAddressesTest {
     void enrol(@TempDir Path state) throws IOException {
         identity = IdentityDirectory.in(state);
         identity.storeAddress(new IdentityDirectory.Address(LOST, true));
-        Files.writeString(identity.path().resolve("enrolment.conf"), "format=1, edge-seeds=[\"seed:7360\"]");
+        Files.writeString(
+                identity.path().resolve("enrolment.conf"),
+                "format=1, name=a, cluster=c, role=core, seed-nodes=[], edge-seeds=[\"seed:7360\"]");
     }
 
     private static Config at(String host) {
