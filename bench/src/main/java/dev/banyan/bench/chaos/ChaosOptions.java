@@ -49,7 +49,8 @@ public record ChaosOptions(
      */
     void requireFaults(Map<FaultKind, String> unavailable) {
         if (faultsRequired && !unavailable.isEmpty()) {
-            Map.Entry<FaultKind, String> first = unavailable.entrySet().iterator().next();
+            Map.Entry<FaultKind, String> first =
+                    unavailable.entrySet().iterator().next();
             throw new BenchException("the fault " + first.getKey() + " cannot run: " + first.getValue()
                     + "; correct that, or remove "
                     + unavailable.keySet().stream().map(FaultKind::toString).collect(Collectors.joining(", "))

@@ -81,7 +81,8 @@ public record ChaosReport(
         lines.add(
                 convergedSeconds == null
                         ? "the nodes did not converge"
-                        : "converged " + Format.seconds(convergedSeconds) + " after the faults and workloads had ended");
+                        : "converged " + Format.seconds(convergedSeconds)
+                                + " after the faults and workloads had ended");
         lines.add("logs: " + Format.count(logs.warnings(), "warning", "warnings") + ", "
                 + Format.count(logs.errors(), "error", "errors"));
         if (directory != null) {

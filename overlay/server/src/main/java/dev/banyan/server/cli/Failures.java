@@ -91,7 +91,8 @@ public final class Failures {
         }
         return message.replaceFirst(
                 "expected one of \\[.*?] \\(case-insensitive\\)",
-                Matcher.quoteReplacement("expected one of [" + String.join(", ", argument.completionCandidates()) + "]"));
+                Matcher.quoteReplacement(
+                        "expected one of [" + String.join(", ", argument.completionCandidates()) + "]"));
     }
 
     /** Recognises {@code --faults kill pause}. */
@@ -99,10 +100,14 @@ public final class Failures {
         if (!(error instanceof UnmatchedArgumentException unmatched) || unmatched.isUnknownOption()) {
             return Optional.empty();
         }
-        int index = Arrays.asList(arguments).lastIndexOf(unmatched.getUnmatched().get(0));
+        int index =
+                Arrays.asList(arguments).lastIndexOf(unmatched.getUnmatched().get(0));
         return index < 2
                 ? Optional.empty()
-                : Optional.ofNullable(error.getCommandLine().getCommandSpec().optionsMap().get(arguments[index - 2]))
+                : Optional.ofNullable(error.getCommandLine()
+                                .getCommandSpec()
+                                .optionsMap()
+                                .get(arguments[index - 2]))
                         .filter(option -> option.splitRegex().equals(","))
                         .map(option -> " Separate the values of " + option.longestName() + " with commas.");
     }

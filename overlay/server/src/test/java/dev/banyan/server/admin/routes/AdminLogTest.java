@@ -89,7 +89,11 @@ class AdminLogTest {
         Tcp.IncomingConnection connection =
                 new Tcp.IncomingConnection(new org.apache.pekko.stream.scaladsl.Tcp.IncomingConnection(
                         address, address, Flow.<ByteString>create().asScala()));
-        terminated.server.serve(connection, terminated.system).toCompletableFuture().join();
+        terminated
+                .server
+                .serve(connection, terminated.system)
+                .toCompletableFuture()
+                .join();
         assertThat(log.ofAllThreads()).isEmpty();
     }
 
