@@ -19,18 +19,19 @@ final class DisconnectedMembers {
     /** Who was lost first comes first. */
     private final LinkedHashMap<NodeId, Long> untilNanos = new LinkedHashMap<>();
 
-    /** Members that an earlier root has lost. They share one timeout, which began when this node became the root. */
+    /** Members that an earlier root has lost. They share one timeout, which began when the roster last grew. */
     private final TreeSet<NodeId> missed = new TreeSet<>();
 
     private long missedUntilNanos;
+    private long grewNanos;
 
     DisconnectedMembers(long patienceNanos) {
         this.patienceNanos = patienceNanos;
     }
 
-    /** This node is the root from now on. */
-    void begin(long nowNanos) {
-        missedUntilNanos = nowNanos + patienceNanos;
+    /** This node has become the root, or members have joined, whose former neighbours may still be reattaching. */
+    void rosterGrew(long nowNanos) {
+        grewNanos = nowNanos;
     }
 
     void lost(NodeId member, long nowNanos) {
@@ -40,9 +41,8 @@ final class DisconnectedMembers {
 
     /** The member is not in the roster, and a source has not heard from it for a whole timeout. */
     void missed(NodeId member, long nowNanos) {
-        if (!untilNanos.containsKey(member)) {
-            missed.add(member);
-            missedUntilNanos = Math.max(missedUntilNanos, nowNanos);
+        if (!untilNanos.containsKey(member) && missed.add(member)) {
+            missedUntilNanos = Math.max(nowNanos, grewNanos + patienceNanos);
         }
     }
 

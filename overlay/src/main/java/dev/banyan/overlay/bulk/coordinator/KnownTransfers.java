@@ -211,10 +211,13 @@ final class KnownTransfers {
     }
 
     /**
-     * An ended file that was sent after this node took the reading for its own, as slow piped input permits. Members no longer compare the two, so
-     * the earlier file would replace it.
+     * An ended file that was sent while this node waited for the first chunk of its piped input. Members no longer compare the two, so the earlier
+     * file would replace it. Other transfers take their reading as they start, and only a reading that the clock has ignored could exceed it.
      */
     Optional<TransferHeader> endedLaterThan(TransferHeader own) {
+        if (own.kind().announcesLength()) {
+            return Optional.empty();
+        }
         return ended.values().stream()
                 .flatMap(past -> past.file().stream())
                 .filter(other -> other.competesWith(own) && other.follows(own))

@@ -185,7 +185,7 @@ final class MemberTracker {
             all.put(here.id(), here);
             work.then(() -> {
                 arrivals.begin(nowNanos);
-                lost.begin(nowNanos);
+                lost.rosterGrew(nowNanos);
             });
         }
         work.forEach(attached, member -> take(member, all));
@@ -202,6 +202,8 @@ final class MemberTracker {
         RosterMember before = all.get(member.id());
         if (before != null) {
             repairedNanos = nowNanos;
+        } else {
+            lost.rosterGrew(nowNanos);
         }
         if (before != null || all.size() < settings.membersMax()) {
             all.put(member.id(), before == null ? member : member.movedFrom(before));

@@ -169,9 +169,22 @@ class ReleaseOffersTest extends OneDirectory {
         neighbours().from(PARENT, announce(later, false));
         from(PARENT, new TransferMessage.Ended(later.id(), "finished", false));
 
-        assertThat(send(file(SELF, 1, 5)).running).isEmpty();
-        assertThat(send(file(SELF, 2, 5, "y")).running).hasSize(1);
-        assertThat(send(file(SELF, 3, 7)).running.values()).contains(file(SELF, 3, 7));
+        assertThat(send(piped(1, 5)).running).isEmpty();
+        assertThat(send(piped(2, 5, "y")).running).hasSize(1);
+        assertThat(send(piped(3, 7)).running.values()).contains(piped(3, 7));
+    }
+
+    private static TransferHeader piped(long number, long sentMillis, String... to) {
+        return file(SELF, number, sentMillis, to).as("app", new TransferKind.Piped(100, sentMillis));
+    }
+
+    @Test
+    void anEndedFileWithAnImplausibleReadingDoesNotBlockItsName() {
+        TransferHeader forged = file(BUILD, 1, Long.MAX_VALUE / 2);
+        neighbours().from(PARENT, announce(forged, false));
+        from(PARENT, new TransferMessage.Ended(forged.id(), "finished", false));
+
+        assertThat(send(file(SELF, 1, 5)).running).hasSize(1);
     }
 
     @Test
