@@ -71,9 +71,7 @@ public record DeploymentFile(
     static Optional<DeploymentFile> read(VersionLayout layout) throws IOException {
         Path file = layout.deploymentFile();
         try {
-            DeploymentFile stored = JsonFile.read(file, DeploymentFile.class);
-            JsonFile.requireFormat(stored.format(), FORMAT);
-            return Optional.of(stored);
+            return Optional.of(JsonFile.read(file, DeploymentFile.class, FORMAT));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (IOException e) {

@@ -2,6 +2,7 @@ package dev.banyan.overlay.hook;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -97,11 +98,13 @@ final class HookRecords {
 
     private static Optional<HookRecord> read(Path file) {
         try {
-            HookRecord note = Json.MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), HookRecord.class);
-            if (note.format() != HookRecord.FORMAT) {
-                throw new IOException("unsupported format " + note.format() + ", expected " + HookRecord.FORMAT);
+            JsonNode tree = Json.MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), JsonNode.class);
+            // Checked first, so that a later format is not mistaken for damage.
+            int format = tree.path("format").asInt();
+            if (format != HookRecord.FORMAT) {
+                throw new IOException("unsupported format " + format + ", expected " + HookRecord.FORMAT);
             }
-            return Optional.of(note);
+            return Optional.of(Json.MAPPER.treeToValue(tree, HookRecord.class));
         } catch (NoSuchFileException e) {
             return Optional.empty();
         } catch (Checksum.MismatchException | JsonProcessingException e) {

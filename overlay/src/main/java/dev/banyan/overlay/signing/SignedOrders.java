@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class SignedOrders {
     private static final Logger LOG = LoggerFactory.getLogger(SignedOrders.class);
     private static final String FORMAT = "banyan-signed 1";
+    private static final Pattern LATER_FORMAT = Pattern.compile("banyan-signed (?!1$)[1-9][0-9]*");
     private static final String REPLAY_RISK = "a replay of an earlier transfer may be accepted";
     private static final int NAME_LOCKS = 64;
     private static final int SOURCES_MAX = 100_000;
@@ -192,6 +194,9 @@ final class SignedOrders {
             lines = new String(Files.readAllBytes(file), StandardCharsets.UTF_8)
                     .lines()
                     .toList();
+            if (!lines.isEmpty() && LATER_FORMAT.matcher(lines.get(0)).matches()) {
+                throw new IOException("it has the later format '" + lines.get(0) + "'");
+            }
         } catch (NoSuchFileException e) {
             return List.of();
         } catch (IOException e) {

@@ -119,7 +119,7 @@ class DamagedMetadataTest {
 
     @Test
     void aVersionOfALaterFormatIsNotPruned() throws IOException {
-        Files.writeString(about(), Files.readAllLines(about()).get(0).replace("\"format\":1", "\"format\":2"));
+        Files.writeString(about(), "{\"format\":2,\"version\":{}}");
         release(3);
 
         sweepAfterTheGracePeriod();

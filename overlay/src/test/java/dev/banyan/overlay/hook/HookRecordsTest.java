@@ -43,6 +43,14 @@ class HookRecordsTest {
     }
 
     @Test
+    void aRecordOfALaterFormatIsKept() throws IOException {
+        Files.writeString(file, "{\"format\":2,\"transfer\":{}}");
+
+        assertThat(records.all()).isEmpty();
+        assertThat(file).exists();
+    }
+
+    @Test
     void readsARecordWithoutAChecksum() throws IOException {
         Files.writeString(file, Files.readAllLines(file).get(0));
 

@@ -111,6 +111,15 @@ class SourcePolicyTest {
     }
 
     @Test
+    void positionsOfALaterFormatAreNotTakenForDamage() throws Exception {
+        NodeTls build = authority.tls("build", "jdk");
+        receive(build, 5, 2);
+        Files.writeString(FileDamage.onlyFile(directory.resolve("signed")), "banyan-signed 2\nunknown\n");
+
+        assertThatThrownBy(() -> receive(build, 5, 2)).hasMessageContaining("later format");
+    }
+
+    @Test
     void aPositionWithoutAChecksumStillRejectsAReplay() throws Exception {
         NodeTls build = authority.tls("build", "jdk");
         receive(build, 5, 2);

@@ -29,8 +29,7 @@ record OutcomeStore(Path directory) {
                 Files.newDirectoryStream(directory, "*{" + SUFFIX + "," + SUFFIX + AtomicFile.TEMPORARY_SUFFIX + "}")) {
             for (Path file : files) {
                 try {
-                    StoredOutcome receipt = JsonFile.read(file, StoredOutcome.class);
-                    JsonFile.requireFormat(receipt.format(), StoredOutcome.FORMAT);
+                    StoredOutcome receipt = JsonFile.read(file, StoredOutcome.class, StoredOutcome.FORMAT);
                     if (file.equals(fileOf(receipt.key()))) {
                         receipts.add(receipt);
                     } else {

@@ -2,6 +2,7 @@ package dev.banyan.overlay.release.store;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -12,6 +13,7 @@ import java.io.CharConversionException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the metadata files of versions: a JSON value and its {@link Checksum}. Unknown fields are ignored. Blocking. */
 public final class JsonFile {
@@ -23,7 +25,20 @@ public final class JsonFile {
     private JsonFile() {}
 
     public static <T> T read(Path file, Class<T> type) throws IOException {
-        T value = MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), type);
+        return present(MAPPER.readValue(Checksum.verify(Files.readAllBytes(file)), type), file);
+    }
+
+    /** Reads an object with the field {@code format}. That is checked first, so that a later format is not mistaken for damage. */
+    public static <T> T read(Path file, Class<T> type, int format) throws IOException {
+        JsonNode tree = read(file, JsonNode.class);
+        int found = tree.path("format").asInt();
+        if (tree.isObject() && found != format) {
+            throw new IOException("unsupported format " + found + ", expected " + format);
+        }
+        return present(MAPPER.treeToValue(tree, type), file);
+    }
+
+    private static <T> T present(@Nullable T value, Path file) throws IOException {
         if (value == null) {
             throw new IOException(file + " does not contain a JSON object");
         }
@@ -35,12 +50,6 @@ public final class JsonFile {
         return failure instanceof Checksum.MismatchException
                 || failure instanceof JsonProcessingException
                 || failure instanceof CharConversionException;
-    }
-
-    public static void requireFormat(int found, int known) throws IOException {
-        if (found != known) {
-            throw new IOException("unsupported format " + found + ", expected " + known);
-        }
     }
 
     /** Replaces the file atomically and durably. */

@@ -160,9 +160,7 @@ public final class VersionLayout {
         for (Path directory : directories()) {
             if (isMarked(directory)) {
                 try {
-                    State state = JsonFile.read(directory.resolve(STATE), State.class);
-                    JsonFile.requireFormat(state.format(), State.FORMAT);
-                    return state;
+                    return JsonFile.read(directory.resolve(STATE), State.class, State.FORMAT);
                 } catch (IOException e) {
                     LOG.warn("ignoring {}: {}", directory.resolve(STATE), e.toString());
                 }

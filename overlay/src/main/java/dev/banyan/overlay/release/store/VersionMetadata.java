@@ -73,9 +73,7 @@ public record VersionMetadata(
     }
 
     static VersionMetadata read(Path file) throws IOException {
-        VersionMetadata metadata = JsonFile.read(file, VersionMetadata.class);
-        JsonFile.requireFormat(metadata.format(), FORMAT);
-        return metadata;
+        return JsonFile.read(file, VersionMetadata.class, FORMAT);
     }
 
     public VersionId id() {
