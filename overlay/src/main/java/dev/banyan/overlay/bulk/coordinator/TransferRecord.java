@@ -121,6 +121,9 @@ final class TransferRecord {
 
     private long againWaitNanos;
 
+    /** At the source: when the offer to late members began. */
+    private long completedNanos = TreeProtocol.NEVER;
+
     private long endNanos = TreeProtocol.NEVER;
     /** From then on nobody waits for an answer of the source, as far as this node knows. */
     private long sourceGoneNanos = TreeProtocol.NEVER;
@@ -455,7 +458,10 @@ final class TransferRecord {
         return Optional.empty();
     }
 
-    /** At the source: once it is known what became of all members, the file stays on offer to late ones for a while. */
+    /**
+     * At the source: once it is known what became of all members, the file stays on offer to late ones for a while. A late member can finish, but
+     * does not restart that time, or no offer would end in a group that members keep joining. Only downloads stay on offer while they are in demand.
+     */
     void endWhenKept(long nowNanos) {
         if (!isSource) {
             idleNanos = results.isUnderWay() ? TreeProtocol.NEVER : Math.min(idleNanos, nowNanos);
@@ -464,13 +470,14 @@ final class TransferRecord {
         if (!results.isComplete()) {
             endNanos = TreeProtocol.NEVER;
         } else if (endNanos == TreeProtocol.NEVER) {
-            endNanos = nowNanos + (results.hasFailed() ? 0 : keepNanos());
+            completedNanos = header.isOpen() ? nowNanos : Math.min(completedNanos, nowNanos);
+            endNanos = results.hasFailed() ? nowNanos : Math.max(nowNanos, completedNanos + keepNanos());
         }
     }
 
     /**
-     * A later transfer has replaced this one on some recipients. Late members no longer extend the offer, so it does not outlast the later one
-     * and reach a member that has forgotten both.
+     * A later transfer has replaced this one on some recipients. The offer must not outlast the later one, or it could reach a member that has
+     * forgotten both.
      */
     void spared(long nowNanos) {
         sparedUntilNanos = Math.min(sparedUntilNanos, nowNanos + keepNanos());

@@ -86,6 +86,27 @@ class CanaryOffersTest extends OneDirectory {
     }
 
     @Test
+    void lateMembersDoNotRestartTheOffer() {
+        TransferHeader stable = deliverToAll();
+        after(KEEP_MILLIS - 1).membersAttached(members(CHILD));
+        verified(stable, CHILD);
+        assertThat(running).containsKey(stable.id());
+
+        assertThat(after(1).running).isEmpty();
+    }
+
+    @Test
+    void aLateMemberFinishesAfterTheOfferHasExpired() {
+        TransferHeader stable = deliverToAll();
+        after(KEEP_MILLIS - 1).membersAttached(members(CHILD));
+        assertThat(after(KEEP_MILLIS).running).containsKey(stable.id());
+
+        verified(stable, CHILD);
+
+        assertThat(after(1).running).isEmpty();
+    }
+
+    @Test
     void lateMembersDoNotExtendTheOfferBeyondThatOfTheCanary() {
         TransferHeader stable = deliverToAll();
         send(file(SELF, 2, "x")).after(KEEP_MILLIS - 1).membersAttached(members(CHILD));
