@@ -402,13 +402,13 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /** The source ends its transfer for the whole group. Answered by End or Refused. */
+    /** The source ends its transfer for the whole group. Answered by End or Refused, unless it has ended already. */
     public List<CoordinatorEffect> end(long nowNanos, TransferId id, String reason) {
         TransferRecord transfer = transfers.get(id);
-        if (transfer == null || !transfer.isSource) {
-            lifecycle.refuse(id, "only the source of a running transfer can cancel it");
-        } else {
+        if (transfer != null && transfer.isSource) {
             lifecycle.end(new TransferMessage.Ended(id, reason, false), null);
+        } else if (transfer != null || transfers.lastWord(id) == null) {
+            lifecycle.refuse(id, "only the source of a running transfer can cancel it");
         }
         return update(nowNanos);
     }

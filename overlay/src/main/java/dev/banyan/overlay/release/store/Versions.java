@@ -94,7 +94,10 @@ public final class Versions {
                 Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
                 versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(metadata), lastUse));
             } catch (IOException e) {
-                LOG.warn("ignoring a version of {}: cannot read {}: {}", target, path.resolve(ABOUT), e.toString());
+                // Another thread may have pruned it since the listing.
+                if (Files.exists(path)) {
+                    LOG.warn("ignoring a version of {}: cannot read {}: {}", target, path.resolve(ABOUT), e.toString());
+                }
             }
         }
         versions.sort(Comparator.comparingInt(StoredVersion::number));
