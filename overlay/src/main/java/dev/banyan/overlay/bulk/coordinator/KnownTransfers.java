@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -152,12 +153,17 @@ final class KnownTransfers {
         return quota.equals(DOWNLOADS) ? downloads.size() : active.size() - downloads.size();
     }
 
-    /** The transfers of a quota in the order in which they are withdrawn. A new download comes last, because its recipients have yet to join it. */
+    /**
+     * The transfers of a quota, oldest first. Sends are ordered by their clock readings, on which all sources agree. A new download comes last,
+     * because its recipients have yet to join it.
+     */
     List<TransferRecord> inWithdrawalOrder(Quota quota) {
         return quota.equals(DOWNLOADS)
                 ? List.copyOf(downloads.values())
                 : active.values().stream()
                         .filter(transfer -> !transfer.header.isOpen())
+                        .sorted(Comparator.comparingLong(
+                                transfer -> transfer.header.kind().sentMillis()))
                         .toList();
     }
 

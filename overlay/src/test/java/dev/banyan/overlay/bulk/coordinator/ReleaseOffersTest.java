@@ -83,6 +83,21 @@ class ReleaseOffersTest extends OneDirectory {
     }
 
     @Test
+    void theOldestOffersMakeRoomWhateverTheNamesOfTheirSources() {
+        int offersMax = (Fixtures.directorySettings().transfersMax() + 1) / 2;
+        neighbours();
+        for (int millis = 1; millis <= offersMax + 1; millis++) {
+            // Each source sorts before the earlier ones.
+            receiveFromASenderThatLeaves(release(Fixtures.node("job-" + (999 - millis)), "app-" + millis, millis));
+        }
+
+        assertThat(running.values())
+                .extracting(TransferHeader::fileName)
+                .contains("app-" + (offersMax + 1))
+                .doesNotContain("app-1");
+    }
+
+    @Test
     void aSenderEndsItsReleaseOnlyForALaterOneThatCoversAllItsRecipients() {
         TransferHeader own = release(SELF, "app", 5);
         neighbours().send(own);
