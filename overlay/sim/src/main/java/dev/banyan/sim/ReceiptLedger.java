@@ -5,15 +5,17 @@ import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.LiveInspection;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamStatus;
+import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Who counted when a message was published, so that no receipt can be false: every one of them has the message by then, or is named as
- * departed. A receipt over a change of roots does not promise to name all.
+ * departed. A receipt over a change of roots does not promise to name all. No receipt counts more nodes than have subscribed so far.
  */
 final class ReceiptLedger {
     private record Message(StreamId stream, long number) implements Comparable<Message> {
@@ -28,10 +30,29 @@ final class ReceiptLedger {
 
     private final SimGroup group;
     private final TreeMap<Message, Expected> expected = new TreeMap<>();
+
+    /** The topics and pattern keys to which each node has subscribed, in any of its lives. */
+    private final TreeMap<Integer, TreeSet<String>> subscribed = new TreeMap<>();
+
     private Optional<String> wrong = Optional.empty();
 
     ReceiptLedger(SimGroup group) {
         this.group = group;
+    }
+
+    void subscribed(int index, String key) {
+        subscribed.computeIfAbsent(index, node -> new TreeSet<>()).add(key);
+    }
+
+    private long subscribersOf(String topic) {
+        return subscribed.values().stream()
+                .filter(keys -> keys.stream().anyMatch(key -> covers(key, topic)))
+                .count();
+    }
+
+    private static boolean covers(String key, String topic) {
+        TopicFilter pattern = TopicFilter.ofKey(key);
+        return pattern == null ? key.equals(topic) : pattern.matches(topic);
     }
 
     /**
@@ -84,6 +105,10 @@ final class ReceiptLedger {
         if (of == null) {
             wrong = Optional.of("unrequested or duplicate acknowledgement: " + receipt);
             return;
+        }
+        long subscribers = subscribersOf(receipt.stream().topic());
+        if (receipt.members() > subscribers && wrong.isEmpty()) {
+            wrong = Optional.of(receipt + " although only " + subscribers + " nodes have subscribed");
         }
         if (!receipt.sameRoot()) {
             return;

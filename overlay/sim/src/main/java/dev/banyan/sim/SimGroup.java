@@ -319,6 +319,7 @@ public final class SimGroup {
      * @param number tells the node's subscriptions apart
      */
     public void subscribe(int index, long number, String topic, StartAt start, SlowPolicy policy) {
+        receipts.subscribed(index, topic);
         simulation.command(index, new SimLive.Command.Subscribe(number, topic, start, policy));
     }
 

@@ -195,14 +195,6 @@ class DeliveryGuaranteeSimulationTest {
             }
         }
         for (Message message : messages) {
-            long subscribing = group.alive().stream()
-                    .filter(node -> node.live().subscribers().stream()
-                            .anyMatch(reader -> reader.covers(message.stream().topic())))
-                    .count();
-            if (lossless
-                    && message.publisher().receipts().stream().anyMatch(receipt -> receipt.members() > subscribing)) {
-                faults.add("counted twice " + message.stream());
-            }
             if (!tiny
                     && group.node(message.stream().publisher()).isPresent()
                     && message.publisher().receipts().size() < message.number()) {

@@ -195,14 +195,22 @@ final class SimGroups {
 
     /** As {@link #equidistant(long, int)}, with these settings of {@code banyan.live}. */
     static SimGroup withLive(long seed, int fanOut, String live) {
-        SimGroupSettings settings = PARSED.computeIfAbsent(fanOut + live, key -> {
-            Config config =
-                    ConfigFactory.parseString("banyan.live {" + live + "}").withFallback(CONFIG);
+        return withSettings(seed, fanOut, "banyan.live {" + live + "}", CALLER.getCallerClass());
+    }
+
+    /** As {@link #equidistant(long, int)}, with these settings. */
+    static SimGroup withSettings(long seed, int fanOut, String overrides) {
+        return withSettings(seed, fanOut, overrides, CALLER.getCallerClass());
+    }
+
+    private static SimGroup withSettings(long seed, int fanOut, String overrides, Class<?> test) {
+        SimGroupSettings settings = PARSED.computeIfAbsent(fanOut + overrides, key -> {
+            Config config = ConfigFactory.parseString(overrides).withFallback(CONFIG);
             return SimGroupSettings.from(Section.at(config, "banyan"), fanOut);
         });
         SimGroup group =
                 new SimGroup(seed, settings, (a, b) -> 20_000_000, (id, random) -> new NoBuilder(), new CodecSizes());
-        group.simulation().rerunBy(command(CALLER.getCallerClass(), seed));
+        group.simulation().rerunBy(command(test, seed));
         return group;
     }
 

@@ -351,7 +351,8 @@ public final class LiveCore {
     public long nextWakeNanos() {
         long next = Math.min(announcer.nextWakeNanos(), Math.min(reports.nextWakeNanos(), rootDuty.nextWakeNanos()));
         next = Math.min(next, Math.min(state.archive.nextWakeNanos(), fetches.nextWakeNanos()));
-        next = Math.min(next, Math.min(absences.nextWakeNanos(), Math.min(roster.nextMoveNanos(), handOverNanos)));
+        next = Math.min(
+                next, Math.min(absences.nextWakeNanos(), Math.min(roster.staleCounts.nextWakeNanos(), handOverNanos)));
         next = Math.min(next, interests.nextWakeNanos());
         return Math.min(Math.min(next, state.timedNanos), state.memory.nextWakeNanos());
     }
@@ -418,7 +419,7 @@ public final class LiveCore {
         if (state.nowNanos >= handOverNanos) {
             handOverNanos = Long.MAX_VALUE;
         }
-        roster.expireMoves();
+        roster.staleCounts.tick(reports::demoted);
         fetches.tick();
         absences.tick();
         interests.tick();

@@ -181,7 +181,7 @@ final class LiveReports {
     /** A child's report: the facts, before anything is derived from them. */
     void apply(PeerLink child, LiveFrame.Report report, Interests interests) {
         child.height = report.height();
-        roster.watchMoves(child.peer, report.memberRecords());
+        roster.staleCounts.reported(child, report.memberRecords());
         roster.apply(child.peer, report.memberRecords());
         report.topics().forEach(audience -> interests.childWants(child, audience, roster.isAnybodyMissing()));
         for (Extent extent : report.extents()) {
@@ -230,7 +230,7 @@ final class LiveReports {
     Extent extent(StreamState stream, int alias) {
         long least = Extent.NOBODY;
         StreamPosition most = stream.held ? stream.last : StreamPosition.START;
-        int demoted = stream.isMissedHere() ? 1 : 0;
+        int demoted = (stream.isMissedHere() ? 1 : 0) + roster.staleCounts.overdueCount(stream);
         // Who holds it for others alone may take no more of it while they go on, by another way or since they have it
         // already.
         if (stream.topic.isWantedHere() || stream.local || (state.root && stream.topic.isKept())) {
@@ -253,7 +253,8 @@ final class LiveReports {
                 least = child.excluded ? least : Math.min(least, child.least);
             }
         }
-        boolean unsettled = roster.isAnybodyCountedTwice() || awaitsWithdrawal(stream.topic) || whoHasNotSpoken(stream);
+        boolean unsettled =
+                roster.staleCounts.holdsBack(stream) || awaitsWithdrawal(stream.topic) || whoHasNotSpoken(stream);
         return new Extent(alias, unsettled ? 0 : least, most, stream.isPublishedBelow(), demoted);
     }
 

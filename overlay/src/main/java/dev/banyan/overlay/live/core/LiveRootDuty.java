@@ -188,7 +188,7 @@ final class LiveRootDuty {
             boolean waits = frozen && (isNew() || roster.awaitsMissing(stream.id));
             long floor = waits ? stream.floor : Math.max(stream.floor, least);
             int members = Math.max(0, stream.topic.audience().members() - extent.demoted());
-            if (roster.isAnybodyCountedTwice() || (least == 0 && floor > 0)) {
+            if (roster.staleCounts.holdsBack(stream) || (least == 0 && floor > 0)) {
                 // The count accompanies the floor, and these additional members have acknowledged nothing.
                 members = Math.min(members, stream.members);
             }

@@ -4,23 +4,14 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.roster.SubtreeRoster;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeMap;
-import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Whom the extents of this node's reports cover. At the root the floors wait for the missing, but for those they did not wait for before. */
 final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
-    /** Longer than a former parent takes to notice that a link is dead. */
-    private static final long MOVE_TIMEOUT_NANOS = 5_000_000_000L;
-
-    /** @param path the member and its former ancestors below this node */
-    private record Move(NodeId formerVia, List<NodeId> path, long deadlineNanos) {}
-
-    /** Members that one child has begun to report while another still counts them; oldest first. */
-    private final List<Move> moves = new ArrayList<>();
+    final StaleCounts staleCounts;
 
     private final LiveState state;
     /** At the root: streams whose floors did not wait for somebody when its line was lost. */
@@ -31,6 +22,7 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     LiveRoster(LiveState state) {
         super(state.self, state.settings.rosterLimit(), state.settings.orphanGrace());
         this.state = state;
+        this.staleCounts = new StaleCounts(state, this);
     }
 
     /** At the root: the floor of the stream waits for somebody who is on its way back. */
@@ -60,73 +52,6 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
                 .toList();
     }
 
-    boolean isAnybodyCountedTwice() {
-        return !moves.isEmpty();
-    }
-
-    /** Called before the records of a report are applied. */
-    void watchMoves(NodeId child, List<LiveMembershipRecord> memberRecords) {
-        for (LiveMembershipRecord next : memberRecords) {
-            NodeId node = next.node();
-            NodeId former = via(node);
-            endMoves(move -> move.formerVia().equals(child)
-                    && (next.parent().isEmpty()
-                            ? move.path().contains(node)
-                            : move.path().get(0).equals(node) && isNewer(next)));
-            if (next.parent().isEmpty() || former == null || former.equals(child) || isMissing(node)) {
-                continue;
-            }
-            if (isNewer(next)) {
-                beginMove(former, node, new TreeMap<>());
-            } else if (next.number() < memberRecord(node).orElseThrow().number()) {
-                // The former parent has moved too, before noticing that the member left it.
-                beginMove(child, node, parentsIn(memberRecords));
-            }
-        }
-    }
-
-    private static Map<NodeId, NodeId> parentsIn(List<LiveMembershipRecord> memberRecords) {
-        Map<NodeId, NodeId> parents = new TreeMap<>();
-        memberRecords.forEach(next -> next.parent().ifPresent(parent -> parents.put(next.node(), parent)));
-        return parents;
-    }
-
-    /** @param reportedParents parents on the former line that override those in the roster */
-    private void beginMove(NodeId formerVia, NodeId node, Map<NodeId, NodeId> reportedParents) {
-        if (moves.size() >= state.settings.rosterLimit()) {
-            return;
-        }
-        List<NodeId> path = new ArrayList<>();
-        NodeId at = node;
-        while (at != null && !at.equals(state.self) && !path.contains(at)) {
-            path.add(at);
-            at = reportedParents.containsKey(at) ? reportedParents.get(at) : parentOf(at);
-        }
-        moves.add(new Move(formerVia, path, state.nowNanos + MOVE_TIMEOUT_NANOS));
-    }
-
-    private boolean isNewer(LiveMembershipRecord next) {
-        return memberRecord(next.node())
-                .map(known -> known.number() < next.number())
-                .orElse(true);
-    }
-
-    private void endMoves(Predicate<Move> isOver) {
-        if (moves.removeIf(isOver) && moves.isEmpty()) {
-            state.streams.values().forEach(state::touch);
-        }
-    }
-
-    void expireMoves() {
-        if (state.nowNanos >= nextMoveNanos()) {
-            endMoves(move -> state.nowNanos >= move.deadlineNanos());
-        }
-    }
-
-    long nextMoveNanos() {
-        return moves.isEmpty() ? Long.MAX_VALUE : moves.get(0).deadlineNanos();
-    }
-
     /** All whom the reports of that child cover. */
     List<NodeId> coveredBy(NodeId child) {
         return memberRecords().stream()
@@ -141,7 +66,6 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
      * @param tooSlowFor streams whose floors waited for nobody below it
      */
     void childGone(NodeId child, boolean gone, SortedSet<StreamId> tooSlowFor) {
-        endMoves(move -> move.formerVia().equals(child));
         Optional<LiveMembershipRecord> known = memberRecord(child).filter(c -> child.equals(via(child)));
         if (known.isEmpty()) {
             return;
@@ -179,11 +103,13 @@ final class LiveRoster extends SubtreeRoster<LiveMembershipRecord> {
     @Override
     protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
         givenUp.remove(now.node());
+        staleCounts.rosterChanged(now.node());
     }
 
     @Override
     protected void forgotten(LiveMembershipRecord last, Loss loss) {
         givenUp.remove(last.node());
+        staleCounts.rosterChanged(last.node());
         if (loss != Loss.DETACHED) {
             Departed.Cause cause = loss == Loss.GONE ? Departed.Cause.GONE : Departed.Cause.STRUCK;
             departed.add(new Departed(last.node(), Optional.empty(), cause));

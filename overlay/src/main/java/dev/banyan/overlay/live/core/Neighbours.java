@@ -83,6 +83,7 @@ final class Neighbours {
             state.touch(stream);
         }
         if (link.isChild()) {
+            roster.staleCounts.linkClosed(link);
             roster.childGone(link.peer, processGone || link.leaving, tooSlowFor);
         }
         if (state.parent == link) {

@@ -1,0 +1,206 @@
+package dev.banyan.overlay.live.core;
+
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.roster.SubtreeRoster;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds the members that a child's subscriber counts still include although they have moved or restarted.
+ *
+ * <p>Counts are sums, so they cannot be deduplicated. Instead, each child's membership records are tracked separately, as its
+ * <em>claims</em>. A claim is stale unless the roster attributes the member to that child, and at most one claim per node name is current.
+ * A stale claim lasts until the child withdraws it or its link closes.
+ */
+final class StaleCounts {
+    /** How long a stale claim holds watermarks back. Afterwards it is overdue: acknowledgements name the member and subtract it. */
+    private static final long HOLD_NANOS_MAX = 30_000_000_000L;
+
+    /** Stands for this node above a child's claims, so that they can include this node itself, as they do after a role reversal. */
+    private static final NodeId ANCHOR = new NodeId("anchor", 0, "anchor:0");
+
+    private record Claim(int link, NodeId child, NodeId member) {}
+
+    private final LiveState state;
+    private final LiveRoster roster;
+    private final TreeMap<Integer, Claims> byLink = new TreeMap<>();
+    private final LinkedHashMap<String, List<Claim>> byName = new LinkedHashMap<>();
+    private final LinkedHashSet<String> changedNames = new LinkedHashSet<>();
+
+    /** Stale claims with their deadlines, earliest first. */
+    private final LinkedHashMap<Claim, Long> holding = new LinkedHashMap<>();
+
+    private final LinkedHashSet<Claim> overdue = new LinkedHashSet<>();
+    private boolean changed;
+
+    StaleCounts(LiveState state, LiveRoster roster) {
+        this.state = state;
+        this.roster = roster;
+    }
+
+    void reported(PeerLink child, List<LiveMembershipRecord> memberRecords) {
+        if (!memberRecords.isEmpty()) {
+            byLink.computeIfAbsent(child.number, link -> new Claims(child)).update(memberRecords);
+        }
+    }
+
+    void linkClosed(PeerLink child) {
+        Claims claims = byLink.remove(child.number);
+        if (claims != null) {
+            claims.memberRecords().forEach(last -> withdraw(claims.claim(last)));
+        }
+    }
+
+    /** The roster has added, moved or removed the member. */
+    void rosterChanged(NodeId member) {
+        changedNames.add(member.name());
+    }
+
+    /** Whether the stream's watermark must wait for a child to withdraw a claim. */
+    boolean holdsBack(StreamState stream) {
+        for (Claim claim : holding.keySet()) {
+            if (isCounted(claim, stream)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** An upper bound of the members that overdue claims add to the stream's subscriber count. */
+    int overdueCount(StreamState stream) {
+        int count = 0;
+        for (Claim claim : overdue) {
+            count += isCounted(claim, stream) ? 1 : 0;
+        }
+        return count;
+    }
+
+    private boolean isCounted(Claim claim, StreamState stream) {
+        PeerLink child = state.links.get(claim.link());
+        Channel channel = child == null ? null : child.channels.get(stream.id);
+        return stream.topic.children.containsKey(claim.link()) && (channel == null || !channel.excluded);
+    }
+
+    /**
+     * Re-evaluates the claims that have changed. Must run before counts are reported.
+     *
+     * @param uncounted called for each member that the stream's acknowledgements may omit from now on
+     */
+    void tick(BiConsumer<NodeId, StreamState> uncounted) {
+        if (!changedNames.isEmpty()) {
+            changedNames.forEach(this::evaluate);
+            changedNames.clear();
+        }
+        while (state.nowNanos >= nextWakeNanos()) {
+            Claim claim = holding.keySet().iterator().next();
+            holding.remove(claim);
+            overdue.add(claim);
+            changed = true;
+            state.streams.values().stream()
+                    .filter(stream -> isCounted(claim, stream))
+                    .forEach(stream -> uncounted.accept(claim.member(), stream));
+        }
+        if (changed) {
+            changed = false;
+            state.streams.values().forEach(state::touch);
+        }
+    }
+
+    long nextWakeNanos() {
+        return holding.isEmpty() ? Long.MAX_VALUE : holding.values().iterator().next();
+    }
+
+    private void evaluate(String name) {
+        List<Claim> claims = byName.getOrDefault(name, List.of());
+        Claim current = null;
+        for (Claim claim : claims) {
+            NodeId via = roster.via(claim.member());
+            boolean refused = via == null && roster.size() >= state.settings.rosterLimit();
+            if ((claim.child().equals(via) || refused) && !name.equals(state.self.name())) {
+                current = claim;
+            }
+        }
+        for (Claim claim : claims) {
+            if (claim.equals(current)) {
+                release(claim);
+            } else if (!overdue.contains(claim)) {
+                changed |= holding.putIfAbsent(claim, state.nowNanos + HOLD_NANOS_MAX) == null;
+            }
+        }
+    }
+
+    private void release(Claim claim) {
+        changed |= holding.remove(claim) != null || overdue.remove(claim);
+    }
+
+    private void withdraw(Claim claim) {
+        release(claim);
+        changedNames.add(claim.member().name());
+        byName.computeIfPresent(claim.member().name(), (name, claims) -> {
+            claims.remove(claim);
+            return claims.isEmpty() ? null : claims;
+        });
+    }
+
+    /** One child's subtree according to that child alone. Its reports are complete, so missing members get no grace period. */
+    private final class Claims extends SubtreeRoster<LiveMembershipRecord> {
+        private final PeerLink child;
+
+        Claims(PeerLink child) {
+            super(ANCHOR, state.settings.rosterLimit(), Duration.ZERO);
+            this.child = child;
+        }
+
+        void update(List<LiveMembershipRecord> memberRecords) {
+            apply(child.peer, memberRecords.stream().map(this::anchored).toList());
+            strikeOverdue();
+            dropNews();
+        }
+
+        private LiveMembershipRecord anchored(LiveMembershipRecord next) {
+            return next.node().equals(child.peer) && next.parent().isPresent()
+                    ? new LiveMembershipRecord(child.peer, next.number(), Optional.of(ANCHOR), false)
+                    : next;
+        }
+
+        Claim claim(LiveMembershipRecord memberRecord) {
+            return new Claim(child.number, child.peer, memberRecord.node());
+        }
+
+        @Override
+        protected long nowNanos() {
+            return state.nowNanos;
+        }
+
+        @Override
+        protected boolean isRoot() {
+            return false;
+        }
+
+        @Override
+        protected void attached(LiveMembershipRecord now, @Nullable LiveMembershipRecord before) {
+            if (before == null) {
+                byName.computeIfAbsent(now.node().name(), name -> new ArrayList<>(1))
+                        .add(claim(now));
+                changedNames.add(now.node().name());
+            }
+        }
+
+        @Override
+        protected void forgotten(LiveMembershipRecord last, Loss loss) {
+            withdraw(claim(last));
+        }
+
+        @Override
+        protected void refused(LiveMembershipRecord memberRecord) {
+            // The roster has the same limit, and reports the refusal.
+        }
+    }
+}
