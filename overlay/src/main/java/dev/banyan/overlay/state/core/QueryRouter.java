@@ -3,6 +3,7 @@ package dev.banyan.overlay.state.core;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -18,7 +19,9 @@ final class QueryRouter {
     private static final int OPEN_MAX = 1000;
     /** Questions that were heard last, with the answers of this member. */
     private static final int HEARD_MAX = 1000;
-    /** A question may come so long after its end. */
+    /** The IDs of earlier queries, by which a copy that a lossy link has delayed is still recognised. */
+    private static final int OVER_MAX = 4096;
+    /** How long after the end of a query this member's response is kept. */
     private static final long LATE_NANOS = 10_000_000_000L;
     /** Answers that come after others are gathered so long. */
     private static final long GATHER_NANOS = 20_000_000L;
@@ -72,6 +75,8 @@ final class QueryRouter {
     /** A tree may have a cycle for a moment. */
     private final LinkedHashMap<Long, Heard> heard = new LinkedHashMap<>();
 
+    private final LinkedHashSet<Long> over = new LinkedHashSet<>();
+
     QueryRouter(String self, int messageBytes, StateActions actions) {
         this.self = self;
         this.messageBytes = messageBytes;
@@ -94,7 +99,7 @@ final class QueryRouter {
         Wave wave = new Wave(question.id(), question.wave());
         long endNanos = nowNanos + TimeUnit.MILLISECONDS.toNanos(Math.max(0, question.atMostMillis()));
         Heard known = heard(question.id(), nowNanos, endNanos);
-        if (question.wave() <= known.lastWave || open.size() >= OPEN_MAX) {
+        if (known == null || question.wave() <= known.lastWave || open.size() >= OPEN_MAX) {
             tell(nowNanos, wave, asker, List.of(), true);
             return;
         }
@@ -115,13 +120,30 @@ final class QueryRouter {
         look(here, nowNanos);
     }
 
-    private Heard heard(long id, long nowNanos, long endNanos) {
-        heard.values().removeIf(former -> nowNanos - former.endNanos > LATE_NANOS);
+    /** Returns null if the query is over. */
+    private @Nullable Heard heard(long id, long nowNanos, long endNanos) {
+        heard.entrySet().removeIf(former -> {
+            boolean isOver = nowNanos - former.getValue().endNanos > LATE_NANOS;
+            if (isOver) {
+                rememberOver(former.getKey());
+            }
+            return isOver;
+        });
+        if (over.contains(id)) {
+            return null;
+        }
         Heard known = heard.computeIfAbsent(id, missing -> new Heard(endNanos));
         if (heard.size() > HEARD_MAX) {
             heard.remove(heard.keySet().iterator().next());
         }
         return known;
+    }
+
+    private void rememberOver(long id) {
+        over.add(id);
+        if (over.size() > OVER_MAX) {
+            over.remove(over.iterator().next());
+        }
     }
 
     private void askHost(Open here, Heard known, StateMessage.Asked question) {

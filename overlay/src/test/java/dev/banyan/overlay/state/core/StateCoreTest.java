@@ -419,6 +419,22 @@ class StateCoreTest {
     }
 
     @Test
+    void aCopyThatArrivesLongAfterTheQueryDoesNotRunTheResponderAgain() {
+        Member first = member("a", 1);
+        Member middle = member("b", 1);
+        connect(first, middle);
+        ask(first, 1000);
+        pass(60 * SECOND);
+
+        // A member that has not yet seen the query passes it on, as it does after a delay on a lossy link.
+        Member delayed = member("c", 1);
+        connect(middle, delayed);
+        ask(delayed, 1000);
+
+        assertThat(middle.timesAsked).isEqualTo(1);
+    }
+
+    @Test
     void aQueryReachesTheEndOfADeepTree() {
         Member first = member("m0", 1);
         Member last = first;
