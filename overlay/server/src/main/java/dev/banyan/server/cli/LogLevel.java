@@ -55,6 +55,10 @@ public enum LogLevel {
         applyAtMost("org.apache.pekko", warn);
         // Artery warns of every refused connection. The membership log and the event log already name the peer.
         applyAtMost("org.apache.pekko.remote.artery", error);
+        // Late heartbeats need no action. A starved node reports its pauses itself, and an unreachable one is still a
+        // warning.
+        applyAtMost("org.apache.pekko.remote.PhiAccrualFailureDetector", error);
+        applyAtMost("org.apache.pekko.cluster.ClusterHeartbeat", error);
         // The caller that binds a port reports a conflict itself.
         applyAtMost("org.apache.pekko.io.TcpListener", off);
     }
