@@ -231,7 +231,7 @@ class MemberResultsTest extends OneDirectory {
         after(60_000);
         assertThat(running.values()).containsExactly(OWN);
         from(CHILD, results(OWN.id(), false, entry(again, 1, new MemberState.Verified())));
-        after(10_000);
+        // The offer expired while that member was receiving.
         assertThat(effects(CoordinatorEffect.End.class)).hasSize(1);
     }
 
