@@ -134,7 +134,9 @@ final class QueryRouter {
         }
         Heard known = heard.computeIfAbsent(id, missing -> new Heard(endNanos));
         if (heard.size() > HEARD_MAX) {
-            heard.remove(heard.keySet().iterator().next());
+            long oldest = heard.keySet().iterator().next();
+            heard.remove(oldest);
+            rememberOver(oldest);
         }
         return known;
     }

@@ -435,6 +435,26 @@ class StateCoreTest {
     }
 
     @Test
+    void aCopyThatArrivesAfterManyOtherQueriesDoesNotRunTheResponderAgain() {
+        Member first = member("a", 1);
+        Member middle = member("b", 1);
+        connect(first, middle);
+        ask(first, 1000);
+        int otherCount = 1500;
+        for (int id = 100; id < 100 + otherCount; id++) {
+            StateMessage.Asked other = new StateMessage.Asked(id, "any", new Value(new byte[0]), 1000, List.of());
+            first.core.ask(now, other, List.of());
+            deliver();
+        }
+
+        Member delayed = member("c", 1);
+        connect(middle, delayed);
+        ask(delayed, 1000);
+
+        assertThat(middle.timesAsked).isEqualTo(1 + otherCount);
+    }
+
+    @Test
     void aQueryReachesTheEndOfADeepTree() {
         Member first = member("m0", 1);
         Member last = first;
