@@ -241,6 +241,12 @@ public final class GroupLifecycle<F extends GroupFeatures> {
 
     /** Empty if the group has been left meanwhile. */
     private Optional<GroupSession<F>> replaceSession(ControlSystem system) {
+        synchronized (this) {
+            // The application may have joined again. A further incarnation would replace the one that its links use.
+            if (leaving) {
+                return Optional.empty();
+            }
+        }
         GroupHost host = wiring.sessions().next();
         synchronized (this) {
             if (leaving) {

@@ -14,6 +14,6 @@ public interface SessionSource {
      */
     GroupHost next();
 
-    /** Runs a task after a delay, on a thread that may block, unless the node stops first. Any thread. */
+    /** Runs a task after a delay, on a thread that may block, unless the node stops first. No group is joined while it runs. Any thread. */
     void later(Duration delay, Consumer<ControlSystem> task);
 }

@@ -21,6 +21,7 @@ import dev.banyan.tree.actor.TreeBuilder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import org.apache.pekko.Done;
@@ -184,6 +185,24 @@ class GroupFaultTest {
             Group joined = join(nodes.node("b").join("g"));
             assertThat(joined).isNotSameAs(group);
             join(joined.awaitMembers(2, SOON));
+        }
+    }
+
+    @Test
+    void aRejoinThatWasPendingWhenTheGroupWasLeftDoesNotDisturbTheNextMembership() throws Exception {
+        try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), s -> s)) {
+            Group group = nodes.party("g").at("b");
+            OverlayNode node = nodes.node("b");
+            CompletableFuture<Group> joined = new CompletableFuture<>();
+
+            // The follower holds the lock of the control plane, so the automatic rejoin runs only after the new join.
+            node.followControl(system -> {
+                assertThat(CoreFault.handled(group, "as a test wants it")).succeedsWithin(SOON);
+                assertThat(group.leave()).succeedsWithin(SOON);
+                node.member("g").joined().thenAccept(joined::complete);
+            });
+
+            join(join(joined).awaitMembers(2, SOON));
         }
     }
 }
