@@ -8,12 +8,16 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 
 /** The admin interface of a node that says what a test wants, with the node's configuration and state directory. */
 public final class FakeAdmin implements AutoCloseable {
@@ -24,6 +28,7 @@ public final class FakeAdmin implements AutoCloseable {
     private final Path stateDirectory;
     private final Map<String, Deque<Answer>> answers = new TreeMap<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
+    private volatile Executor responder = Runnable::run;
 
     private record Answer(int status, String body) {}
 
@@ -35,6 +40,7 @@ public final class FakeAdmin implements AutoCloseable {
         configure("admin.port = " + server.getAddress().getPort());
         Files.writeString(stateDirectory.resolve("admin.token"), TOKEN + "\n");
         server.createContext("/", this::handle);
+        server.setExecutor(exchange -> responder.execute(exchange));
         server.start();
     }
 
@@ -66,6 +72,11 @@ public final class FakeAdmin implements AutoCloseable {
     /** Adds a connection that ends without an answer. */
     public FakeAdmin dropsConnection(String request) {
         return answers(request, 0, "");
+    }
+
+    /** Delays all later responses. */
+    public void respondsAfter(Duration delay) {
+        responder = CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /** What was asked with the right token: method, path, and body if there is one. */

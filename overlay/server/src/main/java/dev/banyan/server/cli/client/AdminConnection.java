@@ -134,7 +134,6 @@ final class AdminConnection {
         CompletableFuture<WebSocket> opening = streamingClient()
                 .newWebSocketBuilder()
                 .header("Authorization", "Bearer " + token())
-                .connectTimeout(CONNECT_TIMEOUT)
                 .buildAsync(uri, listener);
         try {
             return await(opening);
@@ -152,12 +151,15 @@ final class AdminConnection {
         }
     }
 
+    /**
+     * Has no connect timeout, because the JDK's includes the start of the client and, for a WebSocket, the node's response. Both can be slow
+     * on a busy machine. {@link #await} limits the whole request.
+     */
     private HttpClient streamingClient() {
         if (streamingClient == null) {
             streamingClient = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .proxy(HttpClient.Builder.NO_PROXY)
-                    .connectTimeout(CONNECT_TIMEOUT)
                     .build();
         }
         return streamingClient;

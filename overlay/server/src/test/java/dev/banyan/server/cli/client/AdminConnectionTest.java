@@ -6,6 +6,7 @@ import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -40,6 +41,14 @@ class AdminConnectionTest extends AdminCommandTest {
 
         assertThat(run("transfers")).isEqualTo(ExitCode.FAILED);
         assertThat(recorded.err()).hasLineCount(1).contains("no response from " + admin.address());
+    }
+
+    @Test
+    void aBusyNodeHasAsMuchTimeToOpenAWebSocketAsForAnyResponse() {
+        admin.respondsAfter(Duration.ofSeconds(4));
+
+        assertThat(run("publish", "news", "hello")).isEqualTo(ExitCode.FAILED);
+        assertThat(recorded.err()).contains("returned an error: nothing is at GET /v1/topics/news/publish");
     }
 
     @Test
