@@ -83,12 +83,19 @@ public final class ContentCache {
     private final Path directory;
     private final CacheSpace space;
     private final DownloadHistory history;
+    private final AtomicFile.Opener opener;
     /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
     private final Object replacing = new Object();
 
     /** @param bytesMax size limit of all content */
     public ContentCache(Path directory, long bytesMax) {
+        this(directory, bytesMax, FileChannel::open);
+    }
+
+    /** @param opener opens the files that are synced */
+    ContentCache(Path directory, long bytesMax, AtomicFile.Opener opener) {
         this.directory = directory;
+        this.opener = opener;
         this.space = new CacheSpace(this, bytesMax);
         this.history = new DownloadHistory(this);
     }
@@ -254,10 +261,14 @@ public final class ContentCache {
         }
     }
 
-    /** Stores the chunk digests of content that is about to get its name. */
+    /** Stores the chunk digests of content that is about to get its name, or that a repeated transfer has found in the cache. */
     public void seal(String key, VerifiedFile content) throws StoreException {
         try {
-            DigestFile.write(path(key), content.sizeBytes(), content.chunkBytes(), content::digest);
+            if (has(key)) {
+                DigestFile.replace(path(key), content, opener);
+            } else {
+                DigestFile.write(path(key), content.sizeBytes(), content.chunkBytes(), content::digest);
+            }
         } catch (IOException e) {
             throw StoreException.of("write", DigestFile.of(path(key)), e);
         }

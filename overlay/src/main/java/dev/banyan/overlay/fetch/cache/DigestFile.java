@@ -8,6 +8,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.durable.AtomicFile;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.io.ByteArrayOutputStream;
 import java.io.Closeable;
 import java.io.DataOutputStream;
 import java.io.IOException;
@@ -18,7 +19,7 @@ import java.nio.file.Path;
  * The chunk digests of a cache entry, in {@code .NAME.digests} beside it. Blocking; several threads.
  *
  * <p>Format 1, big-endian: the bytes {@code BNYD}, the format (4 bytes), the chunk size (4), the length of the content (8), then the SHA-256
- * of each chunk. The file is not synced: damage to it has the effect of damage to the content.
+ * of each chunk. The file of a new entry is not synced: damage to it has the effect of damage to the content.
  */
 final class DigestFile implements Closeable {
     static final String SUFFIX = ".digests";
@@ -43,10 +44,22 @@ final class DigestFile implements Closeable {
         return content.resolveSibling("." + ContentCache.nameOf(content) + SUFFIX);
     }
 
-    /** Replaces the digests of an entry atomically. */
+    /** Writes the digests of a new entry atomically, but not durably. */
     static void write(Path content, long contentBytes, int chunkBytes, VerifiedFile.ChunkDigests digests)
             throws IOException {
-        AtomicFile.writeUnsynced(of(content), ContentCache.temporaryFor(content), stream -> {
+        AtomicFile.writeUnsynced(
+                of(content), ContentCache.temporaryFor(content), encoded(contentBytes, chunkBytes, digests));
+    }
+
+    /** Replaces the digests of a complete entry durably, so that a power loss cannot drop an entry that was already on disk. */
+    static void replace(Path content, VerifiedFile source, AtomicFile.Opener opener) throws IOException {
+        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        encoded(source.sizeBytes(), source.chunkBytes(), source::digest).writeTo(bytes);
+        AtomicFile.at(of(content), opener).withPermissions("rw-------").write(bytes.toByteArray());
+    }
+
+    private static AtomicFile.Content encoded(long contentBytes, int chunkBytes, VerifiedFile.ChunkDigests digests) {
+        return stream -> {
             DataOutputStream out = new DataOutputStream(stream);
             out.writeInt(MAGIC);
             out.writeInt(FORMAT);
@@ -55,7 +68,7 @@ final class DigestFile implements Closeable {
             for (int index = 0; (long) index * chunkBytes < contentBytes; index++) {
                 out.write(digests.of(index));
             }
-        });
+        };
     }
 
     /**

@@ -4,8 +4,10 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.warning.CapturedLog;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributeView;
@@ -45,6 +47,32 @@ class ContentCacheTest {
 
     private boolean has(String key) {
         return store.find(key).equals(Optional.of(new ContentCache.Kept(store.path(key), 30)));
+    }
+
+    @Test
+    void aRepeatedTransferLeavesNoUnsyncedFileInACompleteEntry() throws IOException {
+        List<Path> synced = new ArrayList<>();
+        ContentCache cache = new ContentCache(store.directory(), 100, (path, options, attributes) -> {
+            synced.add(path);
+            return FileChannel.open(path, options, attributes);
+        });
+        cache.put("key 1", new byte[30]);
+        Path entry = cache.path("key 1");
+        Object label = Files.getAttribute(CacheLabels.of(entry), "fileKey");
+        CachedFile content = cache.open("key 1", () -> {});
+
+        cache.seal("new", content.verified());
+        assertThat(synced).isEmpty();
+        cache.label("key 1", "file");
+        cache.seal("key 1", content.verified());
+        content.close();
+
+        assertThat(synced).contains(Path.of(DigestFile.of(entry) + AtomicFile.TEMPORARY_SUFFIX));
+        assertThat(Files.getAttribute(CacheLabels.of(entry), "fileKey")).isEqualTo(label);
+        assertThat(cache.items())
+                .filteredOn(item -> item.path().equals(entry))
+                .singleElement()
+                .satisfies(item -> assertThat(cache.check(item)).isEqualTo(ContentCache.Check.RIGHT));
     }
 
     @Test
