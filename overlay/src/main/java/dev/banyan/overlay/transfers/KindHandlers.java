@@ -104,9 +104,11 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
 
     /** Stores the content in the receive directory, or only relays it if there is none. */
     private class PushHandler implements KindHandler {
+        private final boolean isOwn =
+                header.source().name().equals(wiring.self().name());
+
         /** Empty also for a transfer of this node or of an earlier incarnation. */
-        final Optional<Path> directory =
-                header.source().name().equals(wiring.self().name()) ? Optional.empty() : storage.directory();
+        final Optional<Path> directory = isOwn ? Optional.empty() : storage.directory();
 
         @Override
         public final TransferRunner createRunner(Start start) {
@@ -114,9 +116,10 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
             if (refusal.isPresent()) {
                 return TransferRunner.relay(start.parts(), start.core(), refusal.get());
             }
+            String reason = isOwn ? "this node sent it before its restart" : ReceiveStorage.NO_DIRECTORY;
             return directory
                     .map(path -> receive(start, path))
-                    .orElseGet(() -> TransferRunner.relay(start.parts(), start.core(), ReceiveStorage.NO_DIRECTORY));
+                    .orElseGet(() -> TransferRunner.relay(start.parts(), start.core(), reason));
         }
 
         Optional<String> refusal() {
