@@ -18,8 +18,8 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
     /** Longest wait for an actor of this node. */
     public static final Duration ASK_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Longest wait until an actor has started: a node that starts beside many others waits for its turn, and has no other choice. */
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    /** Longest wait for a local step of a start. It must outlast overload and pauses, because the node exits when it expires. */
+    public static final Duration START_TIMEOUT = Duration.ofMinutes(10);
 
     /** Starts an actor below the guardian. Blocks until it has its reference. */
     public <T> ActorRef<T> spawn(Behavior<T> behavior, String name) {

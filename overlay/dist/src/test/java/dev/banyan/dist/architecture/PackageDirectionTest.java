@@ -539,6 +539,7 @@ class PackageDirectionTest {
                         "overlay.group",
                         "overlay.link",
                         "overlay.member",
+                        "overlay.membership",
                         "overlay.node",
                         "overlay.node.config",
                         "overlay.records..",

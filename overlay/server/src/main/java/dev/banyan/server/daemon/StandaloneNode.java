@@ -10,6 +10,7 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.enrol.Enrolment;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.warning.WarningBackoff;
@@ -186,7 +187,7 @@ public final class StandaloneNode implements AutoCloseable {
         try {
             AdminServer server = AdminServer.start(system, at, token, consoles, topics, backend)
                     .toCompletableFuture()
-                    .get(adminSettings.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+                    .get(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             files.address(server.address());
             admin = server;
         } catch (ExecutionException e) {

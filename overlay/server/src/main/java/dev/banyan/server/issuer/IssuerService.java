@@ -14,6 +14,7 @@ import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.records.Endorsements;
 import dev.banyan.overlay.records.RecordSignatures;
@@ -117,11 +118,12 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             if (node.trust().tls().isEmpty() || node.settings().edge().isEdge()) {
                 throw new IOException("it must be a core node with certificates");
             }
-            NodeHost host = new NodeHost(node, group);
+            NodeHost host = new NodeHost(node, group, TIMEOUT);
             Issuer started = new Issuer(directory, settings, host, InstantSource.system());
             Signer authority = directory.ca().read().signer();
-            carryOver(host, authority, directory.ca().revocations().load());
-            boolean hasMoved = announce(host, authority);
+            NodeHost starting = new NodeHost(node, group, ControlSystem.START_TIMEOUT);
+            carryOver(starting, authority, directory.ca().revocations().load());
+            boolean hasMoved = announce(starting, authority);
 
             maintainedAuthor = RecordSignatures.authorOf(authority.certificate());
             nodeHost = host;
@@ -222,7 +224,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         try {
             Signer authority = directory.ca().read().signer();
             String author = RecordSignatures.authorOf(authority.certificate());
-            String digest = await(host.node().trust().records().query(RecordTable::digest));
+            String digest = host.await(host.node().trust().records().query(RecordTable::digest));
             if (!author.equals(maintainedAuthor)) {
                 announce(host, authority);
             }
@@ -254,7 +256,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             }
         }
         for (DurableRecord record :
-                Endorsements.missing(await(host.node().trust().records().query(RecordTable::all)), authority)) {
+                Endorsements.missing(host.await(host.node().trust().records().query(RecordTable::all)), authority)) {
             host.publish(record);
         }
     }
@@ -264,7 +266,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         OverlayNode node = host.node();
         String author = RecordSignatures.authorOf(authority.certificate());
         byte[] location = directory.at(List.of(node.dataAddress())).encode();
-        Optional<DurableRecord> last = await(node.trust().issuerRecord());
+        Optional<DurableRecord> last = host.await(node.trust().issuerRecord());
         if (last.filter(record -> record.id().author().equals(author) && Arrays.equals(record.body(), location))
                 .isEmpty()) {
             // An issuer that was restored from a backup may not know the last sequence.
@@ -275,14 +277,6 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             return true;
         }
         return false;
-    }
-
-    private static <T> T await(CompletableFuture<T> result) throws IOException {
-        try {
-            return result.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
-        } catch (CompletionException e) {
-            throw new IOException("the node's records are unavailable: " + e.getCause(), e);
-        }
     }
 
     private static List<RevocationSweep.Target> targets(Issuer issuer) {
@@ -328,7 +322,14 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
         thread.getQueue().clear();
     }
 
-    private record NodeHost(OverlayNode node, GroupMember group) implements Issuer.Host {
+    private record NodeHost(OverlayNode node, GroupMember group, Duration timeout) implements Issuer.Host {
+        <T> T await(CompletableFuture<T> result) throws IOException {
+            try {
+                return result.orTimeout(timeout.toSeconds(), TimeUnit.SECONDS).join();
+            } catch (CompletionException e) {
+                throw new IOException("the node's records are unavailable: " + e.getCause(), e);
+            }
+        }
 
         @Override
         public String name() {
