@@ -188,7 +188,10 @@ public final class StandaloneNode implements AutoCloseable {
             AdminServer server = AdminServer.start(system, at, token, consoles, topics, backend)
                     .toCompletableFuture()
                     .get(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            files.address(server.address());
+            // Later servers have the same address, and a full disk must not abort the rebuild.
+            if (first) {
+                files.address(server.address());
+            }
             admin = server;
         } catch (ExecutionException e) {
             adminFailed(system, first, e.getCause() instanceof OverlayException known ? known : failure(e.getCause()));
