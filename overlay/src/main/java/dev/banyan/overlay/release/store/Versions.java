@@ -294,6 +294,7 @@ public final class Versions {
     public void sweep(Instant now, Pins pins) throws IOException {
         synchronized (lock()) {
             List<StoredVersion> all = all();
+            resetFutureUses(all, now);
             if (!isCurrentUnreadable(all)) {
                 for (StoredVersion version : unpinned(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
                     LOG.info(
@@ -306,6 +307,23 @@ public final class Versions {
         deleteRemoved();
         synchronized (lock()) {
             layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
+        }
+    }
+
+    /**
+     * Moves times of use from the future to the present, in their order. Each use is recorded as later than all others, so a clock that
+     * was once ahead would otherwise stop all pruning until that time.
+     */
+    private static void resetFutureUses(List<StoredVersion> all, Instant now) throws IOException {
+        if (all.stream().noneMatch(version -> version.lastUse().isAfter(now.plus(History.GRACE)))) {
+            return;
+        }
+        List<StoredVersion> future = all.stream()
+                .filter(version -> version.lastUse().isAfter(now))
+                .sorted(Comparator.comparing(StoredVersion::lastUse).thenComparing(StoredVersion::number))
+                .toList();
+        for (int rank = 0; rank < future.size(); rank++) {
+            setLastUse(future.get(rank), now.plusMillis(rank + 1L));
         }
     }
 

@@ -82,6 +82,24 @@ class VersionsTest {
     }
 
     @Test
+    void aClockThatWasAheadDoesNotStopThePruning() throws IOException {
+        send(1, 2);
+        send(2, 2);
+        Instant now = Instant.now();
+        Files.setLastModifiedTime(
+                versions.get(1).directory().resolve("about"), FileTime.from(now.plus(Duration.ofDays(365))));
+        for (int number = 3; number <= 6; number++) {
+            send(number, 2);
+        }
+
+        versions.sweep(now, Pins.NONE);
+        versions.sweep(now.plus(Duration.ofMinutes(9)), Pins.NONE);
+        assertThat(numbers()).containsExactly(1, 2, 3, 4, 5, 6);
+        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE);
+        assertThat(numbers()).containsExactly(4, 5, 6);
+    }
+
+    @Test
     void whatAnInterruptedRemovalLeftGoesWithTheNextOne() throws IOException {
         send(1, 0);
         Path left = Files.createDirectories(
