@@ -225,6 +225,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
     private final Set<UniqueAddress> gathered = new HashSet<>();
 
     private final StoppedPeers stoppedPeers;
+    private final DispatcherBacklog backlog;
 
     private int earlyTicks = EARLY_TICKS;
     private boolean joinRequested;
@@ -233,6 +234,9 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         super(context);
         this.wiring = wiring;
         this.stoppedPeers = new StoppedPeers(wiring.core()::isMember);
+        this.backlog = new DispatcherBacklog(context.getSystem()
+                .dispatchers()
+                .lookup(DispatcherSelector.fromConfig("pekko.actor.internal-dispatcher")));
         this.cluster = Cluster.get(context.getSystem());
         this.leaves = new LeaveAccelerator(org.apache.pekko.cluster.Cluster.get(context.getSystem()), members);
         context.setLoggerName(Membership.class);
@@ -310,7 +314,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
             timers.startTimerWithFixedDelay(new Tick(), TICK);
         }
         long nowNanos = now();
-        core.elapsed(nowNanos, wiring.starved().getAsBoolean());
+        core.elapsed(nowNanos, backlog.check(nowNanos) || wiring.starved().getAsBoolean());
         Optional<ClusterPicture> trouble = members.trouble(cluster.selfMember().address());
         if (trouble.isPresent()) {
             run(core.troubled(nowNanos, trouble.get()));
