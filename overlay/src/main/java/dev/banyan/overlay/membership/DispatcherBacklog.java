@@ -11,7 +11,7 @@ final class DispatcherBacklog {
     /** A task that waits this long is evidence of a backlog. */
     private static final long WAIT_NANOS_MAX = Duration.ofSeconds(2).toNanos();
 
-    /** How long a backlog outlasts its last evidence. Peers on the same machine take about that long to catch up and respond. */
+    /** How long a backlog outlasts its last evidence. Peers on the same machine may still be behind. */
     private static final long HOLD_NANOS = Duration.ofSeconds(20).toNanos();
 
     private final Executor dispatcher;
