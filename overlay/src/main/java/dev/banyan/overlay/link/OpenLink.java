@@ -120,7 +120,10 @@ final class OpenLink implements Link, Stage {
         link.trustChanged();
     }
 
-    /** Discards the unsent data, and reports a revoked peer as dead so that nothing waits for it to return. */
+    /**
+     * A revoked peer gets none of the unsent data, and is reported as dead so that nothing waits for it to return. A peer whose CA was removed
+     * usually returns with a newer certificate. Its link is closed gracefully, because it would take a reset for the end of this process.
+     */
     @Override
     public void trustChanged() {
         try {
@@ -129,9 +132,12 @@ final class OpenLink implements Link, Stage {
             }
         } catch (HandshakeException e) {
             String detail = String.valueOf(e.getMessage());
+            if (e.reason() != LinkReason.REVOKED) {
+                fault(e.reason(), detail);
+                return;
+            }
             runtime.fault(terms.peer().toString(), e.reason(), detail);
-            end(LinkEnd.of(
-                    e.reason(), "link with " + terms.peer() + " closed: " + detail, e.reason() == LinkReason.REVOKED));
+            end(LinkEnd.of(e.reason(), "link with " + terms.peer() + " closed: " + detail, true));
             outbound.discard();
             connection.drop(FrameEncoder.bye(connection.channel().alloc(), e.reason(), detail));
         }

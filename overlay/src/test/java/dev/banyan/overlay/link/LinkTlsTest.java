@@ -105,6 +105,36 @@ class LinkTlsTest {
     }
 
     @Test
+    void aPeerThatIsStillSendingLearnsThatItsCaWasRemovedInsteadOfAssumingACrash() throws Exception {
+        NodeTls tls = authority.tls("a", "auto");
+        Section next = TestAuthority.section(new TestAuthority(directory, "next").issue("a"));
+        try (Node a = new Node("a", "close-timeout = 1h", tls);
+                Node b = new Node("b", "", authority.tls("b", "auto"))) {
+            Recorder dialled = a.dial(b, TREE);
+            await().until(() -> dialled.link != null && b.accepted.link != null);
+            Link sending = b.accepted.link();
+
+            // On its own event loop, the peer cannot read the farewell before it writes.
+            sending.loop()
+                    .submit(() -> {
+                        new CertificateWatch(tls, next, "a", InstantSource.system()).use(next);
+                        dialled.end();
+                        dialled.link().loop().submit(() -> {}).get();
+                        for (int i = 0; i < 3; i++) {
+                            sending.send(16, Unpooled.wrappedBuffer(new byte[100]));
+                            sending.flush();
+                        }
+                        return null;
+                    })
+                    .get();
+
+            assertThat(b.accepted.end().processGone()).isFalse();
+            assertThat(b.accepted.end().cause()).contains("no longer in banyan.security.trusted");
+            assertThat(dialled.payloads).isEmpty();
+        }
+    }
+
+    @Test
     void aMailLinkToAnAddressVerifiesTheNamesOfBothEnds() throws Exception {
         try (Node a = new Node("a", "", authority.tls("a", "auto"));
                 Node b = new Node("b", "", authority.tls("b", "auto"));

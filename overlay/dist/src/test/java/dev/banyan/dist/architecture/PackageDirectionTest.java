@@ -539,7 +539,6 @@ class PackageDirectionTest {
                         "overlay.group",
                         "overlay.link",
                         "overlay.member",
-                        "overlay.membership",
                         "overlay.node",
                         "overlay.node.config",
                         "overlay.records..",
