@@ -269,7 +269,7 @@ public sealed interface AttachMessage extends TreeMessage {
     /**
      * The sender's line has lost its way to the root and an ancestor is searching.
      *
-     * @param lost the parent that the searching ancestor lost
+     * @param lost the parent that the searching ancestor lost, or that ancestor itself while it dials the same parent again
      * @param gone whether the process of the lost parent is known to be dead
      * @param searchingNanos for how long so far
      */

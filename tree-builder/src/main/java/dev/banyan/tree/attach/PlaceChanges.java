@@ -68,7 +68,9 @@ final class PlaceChanges {
         NodeId lost = lostParent;
         if (lost != null && isAdrift() && context.now() >= nextAdriftNanos) {
             nextAdriftNanos = context.now() + context.settings.beaconInterval().toNanos();
-            parts.rootDuty.passOn(new AttachMessage.Adrift(lost, lostIsGone, parts.search.searchingNanos()));
+            // If the root were named during a redial, a successor in this subtree would replace it.
+            NodeId named = parts.reconnect.isTarget(lost) ? context.id() : lost;
+            parts.rootDuty.passOn(new AttachMessage.Adrift(named, lostIsGone, parts.search.searchingNanos()));
         }
     }
 

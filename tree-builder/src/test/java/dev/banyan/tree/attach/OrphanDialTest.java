@@ -147,6 +147,23 @@ class OrphanDialTest {
     }
 
     @Test
+    void descendantsHearOfTheLossOfTheRootOnlyAfterTheRedialHasFailed() {
+        Stand stand = Stand.joining(4);
+        stand.followParent("old");
+        stand.adopt("c", Stand.MILLI);
+
+        stand.tell(new Input.LinkClosed(id("old"), "the CA is no longer trusted", false));
+        stand.pass(stand.settings.reservationTime().toMillis() / 2);
+        assertThat(stand.last(AttachMessage.Adrift.class, "c").orElseThrow().lost())
+                .isNotEqualTo(id("old"));
+
+        stand.tell(new Input.LinkClosed(id("old"), "refused", false));
+        stand.pass(stand.settings.beaconInterval().toMillis());
+        assertThat(stand.last(AttachMessage.Adrift.class, "c").orElseThrow().lost())
+                .isEqualTo(id("old"));
+    }
+
+    @Test
     void aParentThatKeepsClosingTheLinkIsNotDialledInALoop() {
         Stand stand = Stand.attached(4);
         reconnect(stand, 1);
