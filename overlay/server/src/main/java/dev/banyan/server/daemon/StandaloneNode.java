@@ -89,7 +89,8 @@ public final class StandaloneNode implements AutoCloseable {
             ReloadReport report = reloader.reload();
             startIssuer(
                     () -> IssuerService.open(node.settings().stateDirectory()),
-                    ServerSettings.from(settings).issuer());
+                    ServerSettings.from(settings).issuer(),
+                    adminSettings.requestTimeout());
             reloadRecords();
             return report;
         });
@@ -130,7 +131,7 @@ public final class StandaloneNode implements AutoCloseable {
                     node.origins(),
                     standalone.group.deploymentService()::servedImages);
             standalone.hosts.start(server.mirror(), node.origins().settings().caFile());
-            standalone.startIssuer(() -> issuer, server.issuer());
+            standalone.startIssuer(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());
             node.followControl(standalone::serveAdmin);
@@ -145,10 +146,11 @@ public final class StandaloneNode implements AutoCloseable {
     }
 
     /** Also after a reload, so that a running node can become the issuer. */
-    private synchronized void startIssuer(Supplier<Optional<IssuerService>> open, IssuerSettings settings) {
+    private synchronized void startIssuer(
+            Supplier<Optional<IssuerService>> open, IssuerSettings settings, Duration timeout) {
         if (issuer.isEmpty()) {
             Optional<IssuerService> opened = open.get();
-            opened.ifPresent(service -> service.start(node, group, settings));
+            opened.ifPresent(service -> service.start(node, group, settings, timeout));
             issuer = opened;
         }
     }

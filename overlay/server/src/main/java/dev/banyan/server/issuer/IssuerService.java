@@ -14,7 +14,6 @@ import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.records.Endorsements;
 import dev.banyan.overlay.records.RecordSignatures;
@@ -111,9 +110,11 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     /**
      * Announces the issuer and starts to handle requests. Blocks.
      *
+     * @param startTimeout longest wait for each access to the node's records during this call
      * @throws OverlayException if it cannot start
      */
-    public synchronized void start(OverlayNode node, GroupMember group, IssuerSettings settings) {
+    public synchronized void start(
+            OverlayNode node, GroupMember group, IssuerSettings settings, Duration startTimeout) {
         try {
             if (node.trust().tls().isEmpty() || node.settings().edge().isEdge()) {
                 throw new IOException("it must be a core node with certificates");
@@ -121,7 +122,7 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
             NodeHost host = new NodeHost(node, group, TIMEOUT);
             Issuer started = new Issuer(directory, settings, host, InstantSource.system());
             Signer authority = directory.ca().read().signer();
-            NodeHost starting = new NodeHost(node, group, ControlSystem.START_TIMEOUT);
+            NodeHost starting = new NodeHost(node, group, startTimeout);
             carryOver(starting, authority, directory.ca().revocations().load());
             boolean hasMoved = announce(starting, authority);
 
