@@ -15,7 +15,6 @@ import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
@@ -403,8 +402,6 @@ public final class Versions {
         for (Path path : layout.entries(REMOVED_NUMBER)) {
             try {
                 RecursiveDelete.delete(path);
-            } catch (NoSuchFileException e) {
-                LOG.debug("a concurrent sweep is deleting {}", path);
             } catch (IOException e) {
                 // The application may have created files as another user; that must not stop all pruning.
                 LOG.warn("cannot delete {}: {}; delete it manually", path, e.toString());
