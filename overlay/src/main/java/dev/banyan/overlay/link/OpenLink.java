@@ -121,8 +121,8 @@ final class OpenLink implements Link, Stage {
     }
 
     /**
-     * A revoked peer gets none of the unsent data, and is reported as dead so that nothing waits for it to return. A peer whose CA was removed
-     * usually returns with a newer certificate. Its link is closed gracefully, because it would take a reset for the end of this process.
+     * Disconnects a revoked peer at once, and reports it as dead so that nothing waits for it to return. A peer whose CA was removed usually
+     * returns with a newer certificate. It gets the ordinary farewell, because it would interpret a reset as the end of this process.
      */
     @Override
     public void trustChanged() {
