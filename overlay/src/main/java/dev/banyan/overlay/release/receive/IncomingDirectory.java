@@ -212,12 +212,13 @@ final class IncomingDirectory implements DirectoryCopy {
 
     private boolean isManifestVerified() throws IOException {
         MessageDigest digest = Sha256.create();
-        ByteBuf part = BufferPools.FILES.heapBuffer(PART_BYTES, PART_BYTES);
+        // Direct, because a pooled heap buffer leaves a chunk of 4 MiB on the heap for each thread that has taken one.
+        ByteBuf part = BufferPools.FILES.directBuffer((int) Math.min(PART_BYTES, release.manifestBytes()));
         try {
             for (long at = 0; at < release.manifestBytes(); at += PART_BYTES) {
                 int length = (int) Math.min(PART_BYTES, release.manifestBytes() - at);
                 stream.read(at, length, part.clear());
-                digest.update(part.array(), part.arrayOffset(), length);
+                digest.update(part.nioBuffer());
             }
         } finally {
             part.release();

@@ -2,11 +2,14 @@ package dev.banyan.overlay.release.receive;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.CommitListener;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.release.SampleTree;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.PoolArenaMetric;
+import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,6 +48,23 @@ class DirectoryPassageTest {
             assertThat(chunk).isEqualTo(passage.chunk(index));
         }
         store.close();
+    }
+
+    @Test
+    void aReceivedDirectoryLeavesNoPooledMemoryOnTheHeap() throws IOException {
+        Passage passage = Passage.of(SampleTree.make(temp.resolve("original"), 5, 1));
+        long before = pooledHeapAllocations();
+
+        passage.complete(Files.createDirectory(temp.resolve("in")));
+
+        assertThat(pooledHeapAllocations()).isEqualTo(before);
+    }
+
+    private static long pooledHeapAllocations() {
+        return ((PooledByteBufAllocator) BufferPools.FILES)
+                .metric().heapArenas().stream()
+                        .mapToLong(PoolArenaMetric::numAllocations)
+                        .sum();
     }
 
     @Test
