@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 
 /** Records the resources of the nodes that are never restarted. */
 final class UsageSampler implements Workload {
+    /** The larger one counts: depending on the JDK, the JVM's pool includes the node's buffers or lacks them. */
     private static final List<String> DIRECT_MEMORY =
             List.of("banyan_buffer_memory_bytes", "jvm_buffer_pool_used_bytes{pool=\"direct\"");
 
@@ -69,7 +70,7 @@ final class UsageSampler implements Workload {
                 .lines()
                 .filter(line -> DIRECT_MEMORY.stream().anyMatch(line::startsWith))
                 .map(line -> (long) Double.parseDouble(line.substring(line.lastIndexOf(' ') + 1)))
-                .forEach(bytes -> amounts.merge(Resource.DIRECT_BYTES, bytes, Long::sum));
+                .forEach(bytes -> amounts.merge(Resource.DIRECT_BYTES, bytes, Math::max));
         entries(pid, "task").ifPresent(count -> amounts.put(Resource.THREADS, count));
         entries(pid, "fd").ifPresent(count -> amounts.put(Resource.DESCRIPTORS, count));
         Map<Object, Long> sizes = StoredFiles.below(node.directory()).values().stream()
