@@ -13,12 +13,15 @@ import dev.banyan.overlay.member.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.apache.pekko.japi.Pair;
+import org.apache.pekko.stream.DelayOverflowStrategy;
 import org.apache.pekko.stream.OverflowStrategy;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.stream.javadsl.SourceQueueWithComplete;
@@ -196,5 +199,23 @@ class StreamedSendTest {
         assertThat(party.target("c").resolve("dump")).hasBinaryContent(content);
         assertThat(party.target("b")).isEmptyDirectory();
         assertThat(only(party.at("a")).limitBitsPerSecond()).isEqualTo(400_000_000);
+    }
+
+    /** The admin API hands over an upload as the tail of a stream, which Pekko would by default cancel after 5 s. */
+    @Test
+    void anUploadSurvivesAStallBeforeItsFirstByte() throws Exception {
+        Nodes.Party party = nodes.party("stalled").receiveEverywhere();
+        Source<ByteString, ?> upload = Source.single(ByteString.fromString("late"))
+                .prefixAndTail(0)
+                .delay(Duration.ofSeconds(6), DelayOverflowStrategy.backpressure())
+                .flatMapConcat(Pair::second);
+
+        Transfer transfer = party.at("a")
+                .send("late.txt", upload, SendOptions.defaults())
+                .toCompletableFuture()
+                .get(SOON.toSeconds(), TimeUnit.SECONDS);
+
+        Nodes.assertVerified(transfer, "b", "c", "d");
+        assertThat(party.target("d").resolve("late.txt")).hasContent("late");
     }
 }
