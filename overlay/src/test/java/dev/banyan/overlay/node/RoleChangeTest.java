@@ -144,8 +144,9 @@ class RoleChangeTest {
     }
 
     private void awaitEpoch(String name, int epoch) {
-        await().untilAsserted(() ->
-                assertThat(directory.resolve(name).resolve("state/edges")).hasContent("banyan-edges 1\n" + epoch));
+        await().untilAsserted(() -> assertThat(directory.resolve(name).resolve("state/edges"))
+                .content()
+                .startsWith("banyan-edges 1\n" + epoch + "\n"));
     }
 
     private Path send(Group source, String name) throws Exception {

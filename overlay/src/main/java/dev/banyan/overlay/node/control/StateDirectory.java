@@ -1,6 +1,7 @@
 package dev.banyan.overlay.node.control;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.membership.core.CoreGreeting;
@@ -237,7 +238,9 @@ public final class StateDirectory implements AutoCloseable {
             if (!Files.exists(file)) {
                 return 0;
             }
-            List<String> lines = Files.size(file) <= TEXT_MAX ? Files.readAllLines(file) : List.of();
+            byte[] text = Files.size(file) <= TEXT_MAX ? Checksum.verify(Files.readAllBytes(file)) : new byte[0];
+            List<String> lines =
+                    new String(text, StandardCharsets.US_ASCII).lines().toList();
             if (lines.size() == 2
                     && lines.get(0).equals(EDGES_FORMAT)
                     && lines.get(1).matches("[0-9]{1,14}")) {
@@ -255,7 +258,9 @@ public final class StateDirectory implements AutoCloseable {
         Path file = directory.resolve("edges");
         try {
             if (lockFile.isOpen()) {
-                AtomicFile.at(file).write(EDGES_FORMAT + "\n" + epoch + "\n");
+                // The highest epoch wins, so a damaged one would spread to the whole cluster.
+                AtomicFile.at(file)
+                        .write(Checksum.append((EDGES_FORMAT + "\n" + epoch).getBytes(StandardCharsets.US_ASCII)));
             }
         } catch (IOException e) {
             LOG.warn("cannot save {}: {}", file, e.toString());

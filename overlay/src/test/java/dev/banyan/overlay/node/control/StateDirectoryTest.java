@@ -49,6 +49,17 @@ class StateDirectoryTest {
     }
 
     @Test
+    void ignoresAnEdgeEpochWithAFlippedBit() throws Exception {
+        try (StateDirectory state = StateDirectory.take(directory, "n")) {
+            state.rememberEdgeEpoch(4);
+            Path file = directory.resolve("edges");
+            Files.writeString(file, Files.readString(file).replace("\n4\n", "\n5\n"));
+
+            assertThat(state.edgeEpoch()).isZero();
+        }
+    }
+
+    @Test
     void aNodeInAnApplicationCreatesItsDirectories() {
         Path state = directory.resolve("data/state");
         Path received = directory.resolve("data/received");
