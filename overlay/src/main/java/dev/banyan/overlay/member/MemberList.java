@@ -15,8 +15,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The members of a group. A core node takes the core nodes from its cluster, which also knows those that write no entry; all other members come from
- * the member table. The list is rebuilt when it is read after a change. Any thread.
+ * The members of a group: the live entries of the member table and, on a core node, the core nodes of its cluster. Neither source is complete.
+ * Nodes of protocol version 4 write no entry, and the cluster omits a node as soon as any other fails to reach it, even while the tree does.
+ * The list is rebuilt when it is read after a change. Thread-safe.
  */
 final class MemberList {
     private record Snapshot(
@@ -68,17 +69,17 @@ final class MemberList {
         tables.forEach(
                 MemberEntry.TABLE,
                 (entry, alive) -> MemberEntry.idOf(entry).ifPresent(member -> {
-                    if (!alive) {
-                        vanished.add(member);
-                    } else if (selfIsEdge || member.isEdge()) {
+                    if (alive) {
                         registered.put(member.name(), member);
+                    } else {
+                        vanished.add(member);
                     }
                 }));
         List<NodeId> members = new ArrayList<>();
         for (NodeId member : listed) {
             // The cluster keeps listing a core node for a while after it has been restarted as an edge node.
             NodeId sameName = registered.get(member.name());
-            if (selfIsEdge || sameName == null || sameName.incarnation() < member.incarnation()) {
+            if (selfIsEdge || sameName == null || !sameName.isEdge() || sameName.incarnation() < member.incarnation()) {
                 registered.remove(member.name());
                 members.add(member);
             }

@@ -28,10 +28,20 @@ class MemberListTest {
     }
 
     @Test
-    void aCoreNodeTakesCoreNodesFromTheClusterAndEdgeNodesFromTheTable() {
+    void aCoreNodeListsTheMembersOfBothTheClusterAndTheTable() {
         cluster = List.of(RELEASED, CORE);
-        List.of(CORE, new NodeId("downed", 1, "d:1"), EDGE, OUTBOUND).forEach(member -> register(member, true));
-        assertThat(list.all()).containsExactly(CORE, EDGE, OUTBOUND, RELEASED);
+        NodeId unreachable = new NodeId("unreachable", 1, "d:1");
+        List.of(CORE, unreachable, EDGE, OUTBOUND).forEach(member -> register(member, true));
+        register(new NodeId("failed", 1, "e:1"), false);
+        assertThat(list.all()).containsExactly(CORE, EDGE, OUTBOUND, RELEASED, unreachable);
+    }
+
+    @Test
+    void aRestartedCoreNodeIsListedOnceWithTheIncarnationThatTheClusterKnows() {
+        NodeId restarted = new NodeId("restarted", 2, "d:1");
+        cluster = List.of(CORE, restarted);
+        register(new NodeId("restarted", 1, "d:1"), true);
+        assertThat(list.all()).containsExactly(CORE, restarted);
     }
 
     @Test

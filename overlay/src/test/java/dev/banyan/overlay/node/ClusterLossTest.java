@@ -5,14 +5,19 @@ import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.ClusterView;
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.member.GroupMember;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.remote.RemoteActorRefProvider;
+import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -138,6 +143,45 @@ class ClusterLossTest {
             toB.mend();
             awaitCluster(nodes, "a", "b");
         }
+    }
+
+    /** Pekko reports both ends of the broken path as unreachable to all nodes, although the tree still connects them. */
+    @Test
+    void twoThatDoNotReachEachOtherRemainMembersOfTheirGroup() {
+        try (Nodes nodes = new Nodes(directory)) {
+            List<String> names = List.of("a", "b", "c");
+            names.forEach(name ->
+                    nodes.start(name, s -> impatient(s).with("banyan.pekko.remote.artery.advanced.test-mode", true)));
+            Nodes.Party party = nodes.party("g");
+            awaitCluster(nodes, "a", "b", "c");
+
+            dropMessages(nodes.node("b"), nodes.node("c"));
+            await("the cluster lists neither b nor c at a")
+                    .until(() -> ((GroupMember) party.at("a"))
+                                    .lifecycle()
+                                    .session()
+                                    .known()
+                                    .size()
+                            == 1);
+
+            for (String name : names) {
+                assertThat(party.at(name).members())
+                        .as(name)
+                        .extracting(MemberInfo::name)
+                        .isEqualTo(names);
+            }
+        }
+    }
+
+    @SuppressWarnings("deprecation") // Artery's test mode takes the commands of the classic transport
+    private static void dropMessages(OverlayNode one, OverlayNode other) {
+        var provider =
+                (RemoteActorRefProvider) ((ExtendedActorSystem) one.system().classicSystem()).provider();
+        provider.transport()
+                .managementCommand(new ThrottlerTransportAdapter.SetThrottle(
+                        other.system().address(),
+                        ThrottlerTransportAdapter.bothDirection(),
+                        ThrottlerTransportAdapter.blackholeThrottleMode()));
     }
 
     private static OverlaySettings behind(Line line, int port, OverlaySettings settings) {
