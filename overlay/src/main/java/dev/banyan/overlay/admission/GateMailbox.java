@@ -15,7 +15,8 @@ import scala.Option;
 import scala.jdk.javaapi.CollectionConverters;
 
 /**
- * The mailbox of Pekko's TCP manager: diverts the request to bind a port that has a {@link PortGate} to a {@link GatedListener}.
+ * The mailbox of Pekko's TCP manager: diverts the request to bind a port that has a {@link PortGate} to a {@link GatedListener}, and adds
+ * {@link KeepAlive} to outgoing connections.
  *
  * <p>Artery accepts any number of connections, allocates some 200 kB for each and never times one out, and it offers no hook to change
  * that. A proxy in front of it would leave its own port open to local users. Its request to the TCP manager is the one place where
@@ -41,9 +42,20 @@ public final class GateMailbox implements MailboxType, ProducesMessageQueue<Unbo
 
         @Override
         public void enqueue(ActorRef manager, Envelope envelope) {
-            if (!(envelope.message() instanceof Tcp.Bind bind && divert(bind, manager))) {
+            if (envelope.message() instanceof Tcp.Connect connect) {
+                super.enqueue(manager, envelope.copy(withKeepAlive(connect), envelope.sender()));
+            } else if (!(envelope.message() instanceof Tcp.Bind bind && divert(bind, manager))) {
                 super.enqueue(manager, envelope);
             }
+        }
+
+        private static Tcp.Connect withKeepAlive(Tcp.Connect connect) {
+            return new Tcp.Connect(
+                    connect.remoteAddress(),
+                    connect.localAddress(),
+                    KeepAlive.addedTo(connect.options()),
+                    connect.timeout(),
+                    connect.pullMode());
         }
 
         /** The listener's own request passes, because its gate is attached by then. */

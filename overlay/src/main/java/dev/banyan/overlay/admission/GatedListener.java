@@ -93,7 +93,9 @@ final class GatedListener extends AbstractActorWithTimers {
     @Override
     public void preStart() {
         getContext().watch(server);
-        manager.tell(new Tcp.Bind(getSelf(), bind.localAddress(), BACKLOG, bind.options(), true), getSelf());
+        manager.tell(
+                new Tcp.Bind(getSelf(), bind.localAddress(), BACKLOG, KeepAlive.addedTo(bind.options()), true),
+                getSelf());
     }
 
     @Override
