@@ -15,7 +15,7 @@ import scala.jdk.javaapi.CollectionConverters;
  * Enables TCP keepalive, so that a connection ends when its peer has dropped it and the reset was lost, as in a partition or a power loss.
  *
  * <p>Pekko has no timeout for a TLS handshake. A client that waits for the server's response sends nothing, so Artery would use such a
- * connection until it closes it as idle, after more than 5 minutes. An accepted connection would stay open forever.
+ * connection until it closes it as idle, after more than 5 minutes. An authenticated incoming connection would stay open forever.
  */
 final class KeepAlive extends Inet.AbstractSocketOption {
     private static final Logger LOG = LoggerFactory.getLogger(KeepAlive.class);
@@ -51,6 +51,12 @@ final class KeepAlive extends Inet.AbstractSocketOption {
             // Some systems reject options on a connection that has been reset. The next read reports that.
             LOG.debug("cannot enable TCP keepalive for {}: {}", socket.getRemoteSocketAddress(), e.toString());
         }
+    }
+
+    /** Pekko prints the options of a connection that fails. */
+    @Override
+    public String toString() {
+        return "KeepAlive";
     }
 
     private static <T> void set(Socket socket, SocketOption<T> option, Integer value) throws IOException {

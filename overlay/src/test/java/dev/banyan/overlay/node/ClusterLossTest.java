@@ -154,22 +154,18 @@ class ClusterLossTest {
                     nodes.start(name, s -> impatient(s).with("banyan.pekko.remote.artery.advanced.test-mode", true)));
             Nodes.Party party = nodes.party("g");
             awaitCluster(nodes, "a", "b", "c");
+            GroupMember a = nodes.node("a").member("g");
+            await("the cluster lists all at a")
+                    .until(() -> a.lifecycle().session().known().size() == 3);
 
             dropMessages(nodes.node("b"), nodes.node("c"));
             await("the cluster lists neither b nor c at a")
-                    .until(() -> ((GroupMember) party.at("a"))
-                                    .lifecycle()
-                                    .session()
-                                    .known()
-                                    .size()
-                            == 1);
+                    .until(() -> a.lifecycle().session().known().size() == 1);
 
-            for (String name : names) {
-                assertThat(party.at(name).members())
-                        .as(name)
-                        .extracting(MemberInfo::name)
-                        .isEqualTo(names);
-            }
+            await().untilAsserted(() -> assertThat(names)
+                    .allSatisfy(name -> assertThat(party.at(name).members())
+                            .extracting(MemberInfo::name)
+                            .isEqualTo(names)));
         }
     }
 

@@ -325,6 +325,12 @@ public final class BanyanCluster
                 Set<String> listed = node.members();
                 if (!listed.equals(expected)) {
                     wrong.add(node.name() + " lists " + listed + " instead of " + expected);
+                } else if (node.isCore()) {
+                    expected.removeAll(edges);
+                    Set<String> cores = node.clusterMembers();
+                    if (!cores.equals(expected)) {
+                        wrong.add(node.name() + " reaches the core nodes " + cores + " instead of " + expected);
+                    }
                 }
             }
         }

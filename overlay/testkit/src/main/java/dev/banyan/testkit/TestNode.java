@@ -7,6 +7,7 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.FaultInjector;
 import dev.banyan.overlay.node.NodeFreeze;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.tree.protocol.NodeId;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -69,6 +70,14 @@ final class TestNode {
         return group().stream()
                 .flatMap(group -> group.members().stream())
                 .map(MemberInfo::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /** The names of the group's core nodes that this core node reaches in its cluster. The tree can learn of a change sooner. */
+    Set<String> clusterMembers() {
+        return group().stream()
+                .flatMap(group -> overlay.member(group.name()).lifecycle().session().known().stream())
+                .map(NodeId::name)
                 .collect(Collectors.toCollection(TreeSet::new));
     }
 

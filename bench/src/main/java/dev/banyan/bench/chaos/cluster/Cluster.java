@@ -151,6 +151,11 @@ public final class Cluster {
         build = next;
     }
 
+    /** Returns the number of core nodes, which come first in {@link #nodes}. */
+    public int coreCount() {
+        return nodes.size() < THREE_CORES_FROM ? 2 : 3;
+    }
+
     /**
      * Enrols and starts all nodes.
      *
@@ -161,7 +166,7 @@ public final class Cluster {
         List<String> init = new ArrayList<>(List.of("init"));
         writers().forEach(writer -> init.addAll(List.of("--deploy-from", writer.name())));
         install(issuer(), init);
-        int cores = nodes.size() < THREE_CORES_FROM ? 2 : 3;
+        int cores = coreCount();
         for (List<Node> role : List.of(nodes.subList(1, cores), nodes.subList(cores, nodes.size()))) {
             Reply token = token(role, role.contains(nodes.get(1)));
             require(issuer(), "token create", token);

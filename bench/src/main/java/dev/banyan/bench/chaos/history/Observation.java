@@ -130,7 +130,7 @@ public sealed interface Observation extends Fact {
     /**
      * The node's view of its cluster.
      *
-     * @param problem why its health check fails; empty if it passes
+     * @param problem why its health check fails, or which core nodes its cluster lacks; empty if there is no problem
      */
     record View(String problem, String root, Set<String> members, Set<String> revoked) implements Observation {
         @Override

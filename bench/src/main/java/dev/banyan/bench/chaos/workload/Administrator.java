@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /** Joins a new machine, lets it run, revokes it, and watches it for a while longer. Also observes the membership. */
 final class Administrator implements Workload {
@@ -74,20 +76,34 @@ final class Administrator implements Workload {
     public void observe() {
         for (Node node : clients.cluster().nodes()) {
             long start = clients.recorder().now();
-            Observation.View view = view(node);
+            Observation.View view = view(clients.cluster(), node);
             clients.recorder().add(start, node.name(), view);
         }
     }
 
     /** Returns what a node reports about its cluster. */
-    static Observation.View view(Node node) {
+    static Observation.View view(Cluster cluster, Node node) {
         Reply health = node.admin().get("/health");
         JsonNode status = node.admin().get("/v1/status").json();
         return new Observation.View(
-                health.result().succeeded() ? "" : health.result().toString(),
+                health.result().succeeded()
+                        ? missingCores(cluster, node, status)
+                        : health.result().toString(),
                 status.path("place").path("root").asText(),
                 names(node.admin().get("/v1/members").json().path("members")),
                 names(node.admin().get("/v1/revocations").json()));
+    }
+
+    /** The tree can connect all nodes while their cluster is split. Returns an empty text if it is whole, or for an edge node. */
+    private static String missingCores(Cluster cluster, Node node, JsonNode status) {
+        List<Node> cores = cluster.nodes().subList(0, cluster.coreCount());
+        Set<String> missing = cores.stream().map(Node::name).collect(Collectors.toCollection(TreeSet::new));
+        for (JsonNode member : status.path("membership").path("members")) {
+            if (member.path("reachable").asBoolean()) {
+                missing.remove(member.path("name").asText());
+            }
+        }
+        return missing.isEmpty() || !cores.contains(node) ? "" : "its cluster does not reach " + missing;
     }
 
     private static Set<String> names(JsonNode list) {

@@ -56,7 +56,7 @@ public final class Workloads {
     /** Returns a node that is not healthy or does not see all others, with its view. */
     public Optional<String> unformed() {
         for (Node node : cluster.nodes()) {
-            View view = Administrator.view(node);
+            View view = Administrator.view(cluster, node);
             if (!view.problem().isEmpty()
                     || view.members().size() < cluster.nodes().size()) {
                 return Optional.of(node.name() + ": " + view.text());

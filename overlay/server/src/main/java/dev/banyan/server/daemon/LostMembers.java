@@ -19,7 +19,7 @@ final class LostMembers {
     private static final int KEPT_MAX = 1000;
     private static final Set<String> LEAVING = Set.of("Leaving", "Exiting");
 
-    /** Cluster members that have been in the group: it drops a member as soon as that is unreachable. */
+    /** Cluster members that have been in the group: the group can drop a failed member before the cluster does. */
     private final Set<String> inGroup = new HashSet<>();
     /** Oldest first. */
     private final Map<String, Instant> lostSince = new LinkedHashMap<>();

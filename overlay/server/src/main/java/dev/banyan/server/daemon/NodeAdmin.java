@@ -63,6 +63,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -74,6 +75,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -138,12 +140,15 @@ final class NodeAdmin implements AdminBackend {
 
     /** A core node learns of failed core nodes from its cluster instead. */
     private void observeMemberTable() {
+        lost.observeTable(Instant.now(), outsideCluster(group.vanished()), outsideCluster(group.memberIds()));
+    }
+
+    private Set<String> outsideCluster(List<NodeId> members) {
         boolean isEdge = node.settings().edge().isEdge();
-        List<String> vanished = group.vanished().stream()
+        return members.stream()
                 .filter(member -> isEdge || member.isEdge())
                 .map(NodeId::name)
-                .toList();
-        lost.observeTable(Instant.now(), vanished, group.memberNames());
+                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     @Override
@@ -174,6 +179,7 @@ final class NodeAdmin implements AdminBackend {
                 .thenComparing(TreeReport.Node::name));
         List<TreeReport.Lost> gone = lost.all().stream()
                 .filter(member -> !members.containsKey(member.name()))
+                .filter(member -> !survey.silent().contains(member.name()))
                 .toList();
         return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
     }
