@@ -10,12 +10,12 @@ import dev.banyan.overlay.bulk.disk.SparseFile;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
-import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestIndex;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.release.manifest.Owners;
 import dev.banyan.overlay.release.manifest.RawNames;
+import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.Versions;
 import io.netty.buffer.ByteBuf;
 import java.io.FileNotFoundException;
@@ -27,9 +27,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.security.MessageDigest;
 import java.util.BitSet;
-import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
@@ -42,7 +40,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Links are created only after the last byte, and every subdirectory is created here, so no write can escape the directory.
  */
 final class IncomingDirectory implements DirectoryCopy {
-    private static final int PART_BYTES = 1 << 20;
     /** Contents that are on disk twice while they are moved, or a single chunk. */
     private static final int MOVE_BYTES = 1 << 20;
 
@@ -211,19 +208,9 @@ final class IncomingDirectory implements DirectoryCopy {
     }
 
     private boolean isManifestVerified() throws IOException {
-        MessageDigest digest = Sha256.create();
-        // Direct, because a pooled heap buffer leaves a chunk of 4 MiB on the heap for each thread that has taken one.
-        ByteBuf part = BufferPools.FILES.directBuffer((int) Math.min(PART_BYTES, release.manifestBytes()));
-        try {
-            for (long at = 0; at < release.manifestBytes(); at += PART_BYTES) {
-                int length = (int) Math.min(PART_BYTES, release.manifestBytes() - at);
-                stream.read(at, length, part.clear());
-                digest.update(part.nioBuffer());
-            }
-        } finally {
-            part.release();
-        }
-        return HexFormat.of().formatHex(digest.digest()).equals(release.version());
+        ContentId digest = new ContentId();
+        digest.add(stream::read, 0, release.manifestBytes());
+        return digest.finish().equals(release.version());
     }
 
     private void place(ManifestIndex known, long position, ByteBuf bytes) throws IOException {
