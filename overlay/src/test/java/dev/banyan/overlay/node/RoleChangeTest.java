@@ -146,7 +146,7 @@ class RoleChangeTest {
     private void awaitEpoch(String name, int epoch) {
         await().untilAsserted(() -> assertThat(directory.resolve(name).resolve("state/edges"))
                 .content()
-                .startsWith("banyan-edges 1\n" + epoch + "\n"));
+                .matches("banyan-edges 1\n" + epoch + "\ncrc32c:\\p{XDigit}{8}\n?"));
     }
 
     private Path send(Group source, String name) throws Exception {
