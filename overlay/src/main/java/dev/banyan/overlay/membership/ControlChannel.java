@@ -9,8 +9,6 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
-import org.apache.pekko.actor.typed.ActorSystem;
 import org.jspecify.annotations.Nullable;
 
 /** Sends the tree messages of one group: over Artery between core nodes, after any emulated delay, and otherwise over mail links. */
@@ -23,7 +21,7 @@ public final class ControlChannel implements TreePost {
     }
 
     /** An ActorSystem and the references it resolved. */
-    private record Carrier(ActorSystem<?> system, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> known) {}
+    private record Carrier(ControlSystem control, ConcurrentHashMap<NodeId, ActorRef<TreeBuilder.Command>> known) {}
 
     private final String group;
     private final Delay delay;
@@ -61,7 +59,7 @@ public final class ControlChannel implements TreePost {
 
     /** Sends by this ActorSystem from now on. */
     public void sendBy(ControlSystem control) {
-        carrier = new Carrier(control.system(), new ConcurrentHashMap<>());
+        carrier = new Carrier(control, new ConcurrentHashMap<>());
     }
 
     @Override
@@ -103,11 +101,11 @@ public final class ControlChannel implements TreePost {
         if (by.known().size() >= knownMax) {
             by.known().clear();
         }
-        ActorSystem<?> system = by.system();
+        ControlSystem control = by.control();
         return by.known()
                 .computeIfAbsent(
                         node,
-                        n -> ActorRefResolver.get(system)
-                                .resolveActorRef(GroupAddress.actorPath(system.name(), group, n)));
+                        n -> control.resolve(
+                                GroupAddress.actorPath(control.system().name(), group, n)));
     }
 }

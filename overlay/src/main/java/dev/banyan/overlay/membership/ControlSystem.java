@@ -2,12 +2,17 @@ package dev.banyan.overlay.membership;
 
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
+import org.apache.pekko.actor.ActorPathExtractor;
+import org.apache.pekko.actor.ActorPaths;
+import org.apache.pekko.actor.ActorRefProvider;
+import org.apache.pekko.actor.ExtendedActorSystem;
 import org.apache.pekko.actor.typed.ActorRef;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.Behavior;
 import org.apache.pekko.actor.typed.Props;
 import org.apache.pekko.actor.typed.Scheduler;
 import org.apache.pekko.actor.typed.SpawnProtocol;
+import org.apache.pekko.actor.typed.javadsl.Adapter;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 
 /**
@@ -39,6 +44,19 @@ public record ControlSystem(ActorSystem<SpawnProtocol.Command> system) {
     /** Starts an actor that nobody needs to know; returns at once. */
     public void launch(Behavior<?> behavior) {
         system.tell(new SpawnProtocol.Spawn<>(behavior, "", Props.empty(), system.ignoreRef()));
+    }
+
+    /**
+     * Returns a reference to the actor at a path, or to the dead letters if the path is malformed.
+     *
+     * <p>Threads that outlive the ActorSystem must use this instead of Pekko's {@code ActorRefResolver}, whose thread-local cache would keep
+     * the whole system from being garbage collected.
+     */
+    public <T> ActorRef<T> resolve(String path) {
+        ActorRefProvider provider = ((ExtendedActorSystem) system.classicSystem()).provider();
+        return ActorPathExtractor.unapply(path).isDefined()
+                ? Adapter.toTyped(provider.resolveActorRef(ActorPaths.fromString(path)))
+                : system.deadLetters();
     }
 
     /** For questions with a time-out. */

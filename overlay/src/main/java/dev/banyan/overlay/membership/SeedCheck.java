@@ -20,7 +20,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 
 /** Looks at places as a node does that is about to join its cluster there, and says what it finds. Joins nothing. */
@@ -142,8 +141,8 @@ public final class SeedCheck {
         ClusterSize nobody = new ClusterSize(0, self);
         Membership.Hailed probe = new Membership.Hailed(
                 ear, self, nobody, Optional.of(new Membership.Greeting(WireVersions.OWN, nobody, Optional.empty())));
-        ActorRef<Membership.Command> there = ActorRefResolver.get(system.system())
-                .resolveActorRef("pekko://" + system.system().name() + "@" + place + "/user/" + Membership.ACTOR_NAME);
+        ActorRef<Membership.Command> there =
+                system.resolve("pekko://" + system.system().name() + "@" + place + "/user/" + Membership.ACTOR_NAME);
         long turns = PATIENCE.dividedBy(HAIL_EVERY);
         for (int turn = 0; turn < turns && !answers.containsKey(place); turn++) {
             there.tell(probe);

@@ -11,7 +11,15 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.Transfer;
+import dev.banyan.overlay.group.survey.ControlSurvey;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.membership.ControlChannel;
+import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.tree.actor.TreeMail;
+import dev.banyan.tree.attach.AttachMessage;
+import dev.banyan.tree.protocol.NodeId;
+import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -105,6 +113,38 @@ class ControlPlaneTest {
             Path second = nodes.file("second.bin", 100_000);
             Nodes.assertVerified(party.at("a").send(second), "b", "c", "d");
         }
+    }
+
+    @Test
+    void aReplacedActorSystemIsGarbageCollected() {
+        // Light nodes share their dispatcher threads, which outlive an ActorSystem.
+        try (Nodes nodes = new Nodes(directory)
+                .startAll(List.of("a", "b"), s -> noticingSoon(s).with("banyan.light", false))) {
+            nodes.party("g");
+            OverlayNode downed = nodes.node("b");
+            awaitMembers(downed, 2);
+            WeakReference<Object> former = new WeakReference<>(downed.system().classicSystem());
+            sendFromThisThread(
+                    downed.member("g"), nodes.node("a").member("g").memberIds().get(0));
+
+            Cluster.get(downed.system()).manager().tell(new Down(downed.system().address()));
+
+            await("the former ActorSystem is collected")
+                    .pollInterval(Duration.ofSeconds(1))
+                    .until(() -> {
+                        System.gc();
+                        return former.refersTo(null);
+                    });
+        }
+    }
+
+    /** The test's thread stands in for an event loop, which also outlives the ActorSystem. */
+    private static void sendFromThisThread(GroupMember sender, NodeId to) {
+        ControlSystem system = sender.lifecycle().session().system();
+        ControlChannel channel = new ControlChannel("g", node -> 0, null, 1, null, node -> false);
+        channel.sendBy(system);
+        channel.send(new TreeMail(to, to, new AttachMessage.ProbeRequest(1)));
+        Nodes.answer(() -> new ControlSurvey(system, "g", SOON).memberCount(to));
     }
 
     @Test

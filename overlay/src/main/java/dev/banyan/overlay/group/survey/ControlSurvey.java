@@ -9,7 +9,6 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.actor.typed.ActorRef;
-import org.apache.pekko.actor.typed.ActorRefResolver;
 import org.apache.pekko.actor.typed.javadsl.AskPattern;
 import org.apache.pekko.japi.function.Function;
 
@@ -36,8 +35,8 @@ public record ControlSurvey(ControlSystem system, String group, Duration timeout
     }
 
     private <R> CompletionStage<R> ask(NodeId member, Function<ActorRef<R>, SurveyMail> request) {
-        ActorRef<SurveyMail> responder = ActorRefResolver.get(system.system())
-                .resolveActorRef(GroupAddress.describerPath(system.system().name(), group, member));
+        ActorRef<SurveyMail> responder =
+                system.resolve(GroupAddress.describerPath(system.system().name(), group, member));
         return AskPattern.ask(responder, request, timeout, system.scheduler());
     }
 }
