@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
-import dev.banyan.overlay.Questions;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.json.AnswersReport;
@@ -18,10 +17,10 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
-import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.BoundedSourceQueue;
 import org.apache.pekko.stream.KillSwitches;
 import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Keep;
 import org.apache.pekko.stream.javadsl.Source;
 
 /** Queries over HTTP. A responder reads one line per query and posts each response separately. */
@@ -67,17 +66,16 @@ final class QuestionRoutes extends AllDirectives {
     /** Registers the client as the responder for the topic until it disconnects. */
     Route questions(String topic) {
         return streams.ifBelowLimit(() -> {
-            Pair<BoundedSourceQueue<QuestionLine>, Source<QuestionLine, NotUsed>> running =
-                    Source.<QuestionLine>queue(WAITING_MAX).preMaterialize(system);
-            Questions<byte[], byte[]> questions = backend.questions(topic);
+            var running = Source.<QuestionLine>queue(WAITING_MAX)
+                    .watchTermination(Keep.both())
+                    .preMaterialize(system);
+            BoundedSourceQueue<QuestionLine> queue = running.first().first();
             Map<String, CompletableFuture<byte[]>> own = new ConcurrentHashMap<>();
-            AutoCloseable answering = questions.answerLater(question -> asked(question, running.first(), own));
-            Source<QuestionLine, NotUsed> lines = running.second()
-                    .via(left.flow())
-                    .watchTermination((unused, end) -> {
-                        end.whenComplete((done, failure) -> end(answering, own));
-                        return streams.counted(unused, end);
-                    });
+            AutoCloseable answering = backend.questions(topic).answerLater(question -> asked(question, queue, own));
+            // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
+            running.first().second().whenComplete((done, failure) -> end(answering, own));
+            Source<QuestionLine, NotUsed> lines =
+                    running.second().via(left.flow()).watchTermination(streams::counted);
             return complete(Responses.lines(lines, RESPONDER_KEEP_ALIVE));
         });
     }
