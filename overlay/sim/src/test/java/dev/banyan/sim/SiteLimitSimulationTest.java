@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -106,6 +107,7 @@ class SiteLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void concurrentTransfersFromAllSitesShareTheLimit(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, MEMBERS).formed();
         Wan wan = new Wan(sited);
@@ -157,6 +159,7 @@ class SiteLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void theLimitHoldsWhileTheRootAndEntriesFail(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, 24).formed();
         Wan wan = new Wan(sited);
@@ -207,6 +210,7 @@ class SiteLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void aChangedLimitAppliesToRunningTransfers(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, MEMBERS).formed();
         TransferId id = sited.send(0, 2 * FILE);

@@ -16,6 +16,7 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class ImagePagesTest {
@@ -91,6 +92,7 @@ class ImagePagesTest {
     }
 
     @Test
+    @Tag("long")
     void holds1500TagsAndRefusesWhatDoesNotFit() {
         IntFunction<List<PushedImage>> tags = count -> IntStream.range(0, count)
                 .mapToObj(index ->

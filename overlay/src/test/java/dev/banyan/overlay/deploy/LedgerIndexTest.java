@@ -9,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LedgerIndexTest {
@@ -66,6 +67,7 @@ class LedgerIndexTest {
     }
 
     @Test
+    @Tag("long")
     void aRemovalIsKeptAsLongAsAnotherAuthorShowsTheNameAsDeployed() {
         deploy("retired", "shop");
         remove("ci", "shop");

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -39,6 +40,7 @@ class DownloadPropertyTest {
     private static final HttpSettings SETTINGS = TestSettings.http("proxy = none", Map.of());
 
     @Test
+    @Tag("long")
     void everyDownloadIsABodyThatTheOriginWouldHaveServedAndShareableContentIsDownloadedOnce(@TempDir Path directory)
             throws IOException {
         ContentCache store = new ContentCache(directory, Long.MAX_VALUE);

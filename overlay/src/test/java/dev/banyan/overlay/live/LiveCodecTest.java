@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class LiveCodecTest {
@@ -138,6 +139,7 @@ class LiveCodecTest {
     }
 
     @Test
+    @Tag("long")
     void thePartsOfAReportAddUpToNoMoreThanTheLimit() throws LiveFormatException {
         ByteBuf part = codec.encode(LiveFrameSamples.largeReport(1000), VERSION).get(0);
         for (int i = 0; i < LiveCodec.REPORT_BYTES_MAX / part.readableBytes(); i++) {

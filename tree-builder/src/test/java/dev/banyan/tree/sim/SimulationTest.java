@@ -8,6 +8,7 @@ import dev.banyan.tree.sim.ScriptedProcess.Do;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
@@ -177,6 +178,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("long")
     void runsMoreThanAMillionEventsInAGroupOfAThousand() {
         Simulation sim = Gossip.run(1000, 100, 1);
 

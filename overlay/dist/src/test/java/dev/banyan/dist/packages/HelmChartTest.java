@@ -26,6 +26,7 @@ class HelmChartTest {
     Path directory;
 
     @Test
+    @Tag("kubernetes")
     void anApiServerAcceptsTheChartAndItsPodsFormACluster() throws Exception {
         assumeTrue(KubernetesSandbox.isPossible());
         try (KubernetesSandbox kubernetes = new KubernetesSandbox(directory)) {

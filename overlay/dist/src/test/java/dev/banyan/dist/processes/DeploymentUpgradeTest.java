@@ -38,6 +38,7 @@ class DeploymentUpgradeTest {
     private final List<String> activated = new ArrayList<>();
 
     @Test
+    @Tag("extended")
     void aDeploymentKeepsItsHistoryAndSharedPathsAndRefusesNewOptionsUntilAllAreUpgraded() throws Exception {
         try (ProcessFleet fleet = ProcessFleet.withEdges(directory, 3, SETTINGS)) {
             fleet.all().forEach(node -> node.install(RollingUpgradeTest.LATEST));

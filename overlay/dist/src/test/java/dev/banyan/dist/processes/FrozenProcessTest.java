@@ -73,6 +73,7 @@ class FrozenProcessTest {
     }
 
     @Test
+    @Tag("extended")
     void aNodeThatWasDownedMeanwhileRejoinsAndFinishes() throws Exception {
         Instant begin = Instant.now();
         NodeProcess thawed = freeze("ninety.bin", Duration.ofSeconds(90));

@@ -36,6 +36,7 @@ class PatchProcessTest {
     Path directory;
 
     @Test
+    @Tag("extended")
     void everyMemberEndsWithTheRightBytesAndNoLeftovers() throws Exception {
         // The limit makes patches worthwhile on loopback, with a setting that the release knows.
         try (ProcessFleet fleet =

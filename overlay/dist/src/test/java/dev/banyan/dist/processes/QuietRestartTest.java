@@ -17,6 +17,7 @@ class QuietRestartTest {
     Path directory;
 
     @Test
+    @Tag("extended")
     void aRollingRestartCausesNoWarningsOnTheOtherNodes() throws Exception {
         try (ProcessFleet fleet = new ProcessFleet(directory, 3, "").startAll()) {
             awaitCluster(fleet);

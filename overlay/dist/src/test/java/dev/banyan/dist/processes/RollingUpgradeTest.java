@@ -108,6 +108,7 @@ class RollingUpgradeTest {
     }
 
     @Test
+    @Tag("extended")
     void anEdgeWaitsForTheUpgradeAndThenShutsOutTheFormerBuildUntilAReset() throws Exception {
         try (ProcessFleet fleet = new ProcessFleet(directory, 2, "link.threads = 1")) {
             // The first seed, which would found the cluster.

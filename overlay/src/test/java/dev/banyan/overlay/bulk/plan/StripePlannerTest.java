@@ -17,6 +17,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StripePlannerTest {
@@ -50,6 +51,7 @@ class StripePlannerTest {
     }
 
     @Test
+    @Tag("long")
     void forAnyNumberOfReceiversNobodySendsMoreThanTheFileOnce() {
         for (int receivers = 2; receivers <= 200; receivers++) {
             int stripes = StripePlanner.stripesFor(receivers, 4);

@@ -18,6 +18,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the shipped cores on links that deliver in a seeded random order, break and come back. */
@@ -64,6 +65,7 @@ class RecordSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void anAuthorThatFloodsAndForgesDisturbsNoOtherAuthor() {
         Network network = new Network(1, 4);
         DurableRecord honest = record("n0", "release", 7, "good");

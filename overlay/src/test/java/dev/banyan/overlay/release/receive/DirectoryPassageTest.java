@@ -14,6 +14,7 @@ import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ class DirectoryPassageTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("long")
     void whatArrivesIsWhatWasSentWhateverTheOrderOfTheChunks(long seed) throws IOException {
         Path original = SampleTree.make(temp.resolve("app"), NAMES, seed);
         Path in = Files.createDirectory(temp.resolve("in"));

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EntriesTest {
@@ -28,6 +29,7 @@ class EntriesTest {
     }
 
     @Test
+    @Tag("long")
     void holdsWhatWasPutAndNotRemovedWhateverTheOrder() {
         SplittableRandom random = new SplittableRandom(1);
         Entries entries = new Entries();
