@@ -29,7 +29,7 @@ final class Budget {
         return more <= 0 || more <= freeBytes();
     }
 
-    private long freeBytes() {
+    long freeBytes() {
         return limitBytes - usedBytes.getAsLong();
     }
 

@@ -52,6 +52,7 @@ public final class StateCore {
     private final QueryRouter questions;
     private final Reader reader = new Reader();
     private final Removals removals = new Removals();
+    private final DiscardedEntries discarded = new DiscardedEntries();
     private final MemberTableListener memberTable;
     private final Budget valueBudget;
     private final Budget memberBudget = new Budget(MEMBER_TABLE_BYTES_MAX, entries::memberTableBytes);
@@ -284,6 +285,7 @@ public final class StateCore {
         if (valueBudget.takeRoomAgain(now) || memberBudget.takeRoomAgain(now)) {
             neighbours.values().forEach(this::compare);
         }
+        trimDiscarded();
         watch.takeGone(now).forEach(this::missed);
         questions.tick(now, neighbours.values());
         flush();
@@ -366,7 +368,14 @@ public final class StateCore {
         actions.valueForgotten(entry);
         if (entry.isOfMemberTable()) {
             memberTable.forgotten(entry);
+        } else {
+            discarded.add(entry, nowNanos);
         }
+    }
+
+    /** Discarded entries use only the memory that the visible values leave free. */
+    private void trimDiscarded() {
+        discarded.trim(nowNanos, valueBudget.freeBytes());
     }
 
     private void writeAnew() {
@@ -378,6 +387,8 @@ public final class StateCore {
     /** @param from who has told it; null if it is written here */
     private void take(Entry entry, @Nullable Neighbour from) {
         entries.put(entry);
+        discarded.remove(entry);
+        trimDiscarded();
         if (entry.owner().equals(self)) {
             number = Math.max(number, entry.number());
         }
@@ -611,12 +622,20 @@ public final class StateCore {
                 // Whoever has the old value hears of its removal from whoever knows both.
                 return;
             }
-            if (known != null && !entry.isNewerThan(known)) {
-                if (known.isNewerThan(entry)) {
-                    sender().due.add(known.key());
-                }
-            } else if (budgetOf(entry).hasRoomFor(entry, known)) {
-                take(entry, sender());
+            Entry restored = known == null ? discarded.newerThan(entry) : null;
+            if (restored != null) {
+                admit(restored, null, null);
+            } else if (known == null || entry.isNewerThan(known)) {
+                admit(entry, known, sender());
+            } else if (known.isNewerThan(entry)) {
+                sender().due.add(known.key());
+            }
+        }
+
+        /** Replaces {@code known} by {@code entry} if the budget has room for it. */
+        private void admit(Entry entry, @Nullable Entry known, @Nullable Neighbour from) {
+            if (budgetOf(entry).hasRoomFor(entry, known)) {
+                take(entry, from);
             } else {
                 if (known != null) {
                     // It is better to have no value than one that is not true any more.

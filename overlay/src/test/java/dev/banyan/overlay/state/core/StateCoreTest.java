@@ -205,6 +205,58 @@ class StateCoreTest {
                 .allSatisfy(known -> assertThat(known).doesNotContainKey("leaving"));
     }
 
+    /** Leaves {@code ahead} with an expired value of a departed owner, and {@code behind} with an older one whose grace time is still running. */
+    private void expireOnOneSideOnly(Member behind, Member ahead, Optional<Value> last) {
+        Member owner = member("owner", 1);
+        int toBehind = connect(ahead, behind);
+        int toOwner = connect(ahead, owner);
+        owner.put("older");
+        pass(SECOND);
+        cut(ahead, behind, toBehind);
+        owner.core.put(now, "t", 0, last);
+        pass(SECOND);
+        end(owner, ahead, toOwner);
+        ahead.core.rootChanged(now, true, List.of(ahead.id));
+        pass(30 * SECOND);
+        // Two announcements give this side the higher stamp.
+        behind.core.rootChanged(now, true, List.of(behind.id));
+        pass(5 * SECOND);
+        behind.core.joined(now, List.of(owner.id));
+        behind.core.went(now, owner.id);
+        pass(35 * SECOND);
+        assertThat(ahead.known).isEmpty();
+        assertThat(behind.known).containsEntry("owner", "older (gone)");
+        ahead.core.rootChanged(now, false, List.of());
+    }
+
+    @Test
+    void anExpiredValueIsNotFollowedByAnOlderOneFromAcrossAPartition() {
+        Member behind = member("behind", 1);
+        Member ahead = member("ahead", 1);
+        expireOnOneSideOnly(behind, ahead, Optional.of(new Value("newer".getBytes(StandardCharsets.UTF_8))));
+
+        connect(behind, ahead);
+        pass(SECOND);
+        assertThat(ahead.known).containsEntry("owner", "newer (gone)");
+        assertThat(behind.known).containsEntry("owner", "newer (gone)");
+
+        pass(60 * SECOND);
+        assertThat(ahead.known).isEmpty();
+        assertThat(behind.known).isEmpty();
+    }
+
+    @Test
+    void anExpiredRemovalIsNotUndoneFromAcrossAPartition() {
+        Member behind = member("behind", 1);
+        Member ahead = member("ahead", 1);
+        expireOnOneSideOnly(behind, ahead, Optional.empty());
+
+        connect(behind, ahead);
+        pass(SECOND);
+        assertThat(ahead.known).isEmpty();
+        assertThat(behind.known).isEmpty();
+    }
+
     @Test
     void twoMembersThatHaveTheSameSayTwoMessages() {
         Member root = member("root", 1);
