@@ -330,8 +330,10 @@ public final class StateCore {
         forgetVoid(presence);
         List<Entry> left = entries.of(presence.owner());
         left.forEach(entry -> changed(entry, isAlive(entry)));
-        if (presence.owner().equals(self) && presence.isVoid() && presence.life() >= life) {
-            life = presence.life() + 1;
+        if (presence.owner().equals(self)
+                && presence.isVoid()
+                && (presence.life() >= life || left.stream().anyMatch(presence::voids))) {
+            life = Math.max(life, presence.life() + 1);
             writeAnew();
         }
         if (presence.gone()) {
@@ -592,11 +594,27 @@ public final class StateCore {
         @Override
         public void changes(StateMessage.Changes message) {
             Neighbour sender = sender();
+            List<Presence> reviving =
+                    message.presences().stream().filter(this::revives).toList();
             message.presences().forEach(this::presence);
             message.entries().forEach(this::entry);
+            // The sender may never have dropped these entries, so it would not send them by itself.
+            if (reviving.stream()
+                    .anyMatch(presence -> entries.of(presence.owner()).isEmpty())) {
+                compare(sender);
+            }
             if (message.more()) {
                 actions.send(sender.link, new StateMessage.Taken());
             }
+        }
+
+        /** Whether a presence makes entries valid again that are void here. */
+        private boolean revives(Presence presence) {
+            Presence known = presences.get(presence.owner());
+            return known != null
+                    && known.isVoid()
+                    && presence.isNewerThan(known)
+                    && !(presence.isVoid() && presence.life() >= known.life());
         }
 
         private void presence(Presence presence) {

@@ -257,6 +257,50 @@ class StateCoreTest {
         assertThat(behind.known).isEmpty();
     }
 
+    /** Delivers a presence to one member only, as if its neighbour had passed it on. */
+    private void tell(Member member, int link, Presence presence) {
+        member.core.received(now, link, new StateMessage.Changes(List.of(presence), List.of(), false));
+        deliver();
+    }
+
+    @Test
+    void valuesThatExpiredJustBeforeTheNewsOfTheirOwnersReturnAreRestored() {
+        Member owner = member("owner", 1);
+        Member middle = member("middle", 1);
+        Member last = member("last", 1);
+        connect(owner, middle);
+        int link = connect(middle, last);
+        owner.put("mine");
+        pass(SECOND);
+        tell(last, link, new Presence("owner", 5, 1, true, 1000, 1, false));
+        pass(2 * SECOND);
+        assertThat(last.known).isEmpty();
+
+        tell(last, link, new Presence("owner", 7, 2, false, 0, 1, false));
+        pass(SECOND);
+
+        assertThat(last.known).containsEntry("owner", "mine");
+    }
+
+    @Test
+    void anOwnerRewritesVoidedValuesThatAreOlderThanItsCurrentLife() {
+        Member owner = member("owner", 1);
+        Member other = member("other", 1);
+        int link = connect(owner, other);
+        owner.put("mine");
+        pass(SECOND);
+        // A tombstone that the owner has already dropped raises its life.
+        Entry tombstone = new Entry("owner", "removed", 1, 2, 0, Optional.empty());
+        owner.core.received(now, link, new StateMessage.Changes(List.of(), List.of(tombstone), false));
+
+        Presence voided = new Presence("owner", 5, 1, false, 0, 1, true);
+        tell(other, link, voided);
+        tell(owner, link, voided);
+        pass(SECOND);
+
+        assertThat(other.known).containsEntry("owner", "mine");
+    }
+
     @Test
     void twoMembersThatHaveTheSameSayTwoMessages() {
         Member root = member("root", 1);
