@@ -12,7 +12,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +32,10 @@ final class StoreCatalog {
 
     private final StoreHost host;
     private final Executor disk;
-    private final long startedMillis;
+    private final long startedNanos;
+
+    /** By node, when its store went offline. A jump of the wall clock must not end the wait for it. */
+    private final Map<String, Long> offlineSinceNanos = new ConcurrentHashMap<>();
 
     /** This node's store comes first, because it is the cheapest to read. */
     private volatile List<KnownStore> stores = List.of();
@@ -38,7 +43,7 @@ final class StoreCatalog {
     StoreCatalog(StoreHost host, Executor disk, long startedMillis) {
         this.host = host;
         this.disk = disk;
-        this.startedMillis = startedMillis;
+        this.startedNanos = nanosAt(startedMillis);
         host.directory()
                 .map(directory -> directory.resolve(FILE))
                 .filter(Files::exists)
@@ -66,9 +71,15 @@ final class StoreCatalog {
 
     /** Whether subscriptions still wait for what this store may have. The time for which this node was down does not count. */
     boolean isAwaited(KnownStore store) {
+        Long sinceNanos = offlineSinceNanos.get(store.node());
         return store.online()
-                || host.millis() - Math.max(startedMillis, store.offlineSinceMillis())
-                        < host.settings().storeWait().toMillis();
+                || sinceNanos == null
+                || !host.hasElapsed(host.settings().storeWait(), sinceNanos);
+    }
+
+    /** Converts a past reading of the wall clock to the monotonic clock. */
+    private long nanosAt(long millis) {
+        return host.nanos() - TimeUnit.MILLISECONDS.toNanos(Math.max(0, host.millis() - millis));
     }
 
     boolean isOnline(String address) {
@@ -123,6 +134,13 @@ final class StoreCatalog {
         List<KnownStore> next = byNode.values().stream()
                 .sorted(Comparator.comparing(store -> !store.node().equals(host.node())))
                 .toList();
+        List<KnownStore> offline =
+                next.stream().filter(store -> !store.online()).toList();
+        offlineSinceNanos
+                .keySet()
+                .retainAll(offline.stream().map(KnownStore::node).toList());
+        offline.forEach(store -> offlineSinceNanos.putIfAbsent(
+                store.node(), Math.max(startedNanos, nanosAt(store.offlineSinceMillis()))));
         if (!next.equals(stores)) {
             stores = next;
             if (host.directory().isPresent()) {

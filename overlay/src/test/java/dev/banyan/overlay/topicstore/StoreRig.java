@@ -34,6 +34,7 @@ final class StoreRig implements AutoCloseable {
     private final Queue<Runnable> tasks = new ArrayDeque<>();
     private final Path directory;
     private long millis = 1_000_000;
+    private long wallOffsetMillis;
 
     StoreRig(Path directory) throws Exception {
         this.directory = directory;
@@ -45,7 +46,7 @@ final class StoreRig implements AutoCloseable {
                 tasks::add,
                 tasks::add,
                 () -> millis * 1_000_000,
-                () -> millis);
+                () -> millis + wallOffsetMillis);
         context = new StoreContext(
                 host,
                 new StoreCatalog(host, unsaved -> {}, host.millis()),
@@ -137,6 +138,11 @@ final class StoreRig implements AutoCloseable {
         pass(Duration.ofSeconds(1));
         repair.tick();
         run();
+    }
+
+    /** Moves only the wall clock. */
+    void jumpClock(Duration time) {
+        wallOffsetMillis += time.toMillis();
     }
 
     void pass(Duration time) {

@@ -91,6 +91,21 @@ class StreamMergerTest {
     }
 
     @Test
+    void aClockJumpDoesNotEndTheWaitForAnOfflineStore() {
+        rig.store("b", 1, chunk(1, 1));
+        rig.store("a", 1, chunk(2, 2));
+        rig.online("a");
+        subscribe(ALL);
+        rig.jumpClock(StoreRig.STORE_WAIT.plusMinutes(1));
+        pass(A_PASS);
+        assertThat(heard).isEmpty();
+
+        rig.online("a", "b");
+        pass(A_PASS);
+        assertThat(heard).containsExactly("1:1", "1:2", "replayed");
+    }
+
+    @Test
     void aNewNameIsToldOfMessagesPublishedWhileItWaitedForAStore() {
         rig.online();
         position = new ReadPosition(new TopicFilter(pattern).key(), StoreMessage.ANY_TIME, Map.of());
