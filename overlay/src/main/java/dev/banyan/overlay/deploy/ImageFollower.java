@@ -10,6 +10,7 @@ import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.warning.WarningBackoff;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,13 +86,19 @@ final class ImageFollower {
                 versions.verify(suspect);
                 suspects.remove(suspect);
             }
-            held = versions.find(Stream.concat(wanted.stream(), known.stream())
+            List<Content> contents = Stream.concat(wanted.stream(), known.stream())
                     .map(PushedImage::content)
-                    .toList());
+                    .toList();
+            held = versions.find(contents);
+            List<Content> pinned = versions.pinned();
+            arrived.addAll(pinned);
+            List<Content> damaged = new ArrayList<>(pinned);
+            damaged.retainAll(contents);
+            damaged.removeAll(held.keySet());
             if (held.isEmpty() && wanted.isEmpty()) {
                 versions.delete();
             }
-            versions.retain(held);
+            versions.retain(held, damaged);
             shareBlobs(held);
         } catch (IOException e) {
             failure = Optional.of("cannot store " + name + ": " + e);
@@ -150,7 +157,7 @@ final class ImageFollower {
         }
     }
 
-    /** Whether the member has had a version since it started. Any thread. */
+    /** Whether the member has had a version, also before a restart. Any thread. */
     boolean hasArrived(Content content) {
         return arrived.contains(content);
     }

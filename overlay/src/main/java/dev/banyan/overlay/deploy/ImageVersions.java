@@ -72,9 +72,20 @@ final class ImageVersions {
         }
     }
 
-    /** Lets all other versions be pruned, and makes the first one current, which is the base of the next transfer. */
-    void retain(Map<Content, StoredVersion> held) throws IOException {
-        DeploymentFile state = DeploymentFile.of(group, List.copyOf(held.keySet()), Follower.Stored.NONE);
+    /** The versions that were last retained. */
+    List<Content> pinned() throws IOException {
+        return deployed.state().map(DeploymentFile::pinned).orElse(List.of());
+    }
+
+    /**
+     * Lets all other versions be pruned, and makes the first one current, which is the base of the next transfer.
+     *
+     * @param damaged versions that the member has served, and must remember across a restart until they are repaired
+     */
+    void retain(Map<Content, StoredVersion> held, List<Content> damaged) throws IOException {
+        List<Content> pinned =
+                Stream.concat(held.keySet().stream(), damaged.stream()).toList();
+        DeploymentFile state = DeploymentFile.of(group, pinned, Follower.Stored.NONE);
         if (held.isEmpty()) {
             return;
         }

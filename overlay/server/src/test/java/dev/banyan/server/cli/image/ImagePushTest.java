@@ -222,6 +222,30 @@ class ImagePushTest {
     }
 
     @Test
+    void aRestartDuringARepairDoesNotSendTheTagBack() throws Exception {
+        String first = digest(push("ci", "repaired", "1", "--where", "role=web"));
+        String second = digest(push("ci", "repaired", "2", "--where", "role=web"));
+        nodes.stop("ci");
+        try {
+            Path manifest = stored("repaired").get(0).resolve("blobs/" + second.replace(':', '/'));
+            Files.write(manifest, new byte[(int) Files.size(manifest)]);
+            assertThat(resolve(WEB, "repaired", "latest")).isEqualTo("503");
+            // The member has recorded the damage once the earlier image is current.
+            await().until(() -> Files.notExists(manifest));
+
+            nodes.stop("web");
+            startWeb();
+
+            await().until(() -> resolve(WEB, "repaired", first).equals(first));
+            assertThat(resolve(WEB, "repaired", "latest")).isEqualTo("503");
+        } finally {
+            startCi();
+            awaitMembers();
+        }
+        await().until(() -> resolve(WEB, "repaired", "latest").equals(second));
+    }
+
+    @Test
     void tagsSurviveARestartAndAPusherThatHasLostItsState() throws Exception {
         String first = digest(push("ci", "fresh:1", "1", "--where", "role=web"));
         nodes.stop("ci");
