@@ -149,6 +149,9 @@ final class VersionChecks {
                         || history.healedAt() - write.start() > OFFER_AGE_MAX.toMillis())) {
             return;
         }
+        if (image && mayHaveNoIntactCopy(write)) {
+            return;
+        }
         for (String member : history.nodes()) {
             Place place = new Place(member, write.fact().name());
             // A recipient that could not store a file has reported that, and does not try again.
@@ -171,6 +174,15 @@ final class VersionChecks {
                     write,
                     last.isPresent() ? last.get() : write);
         }
+    }
+
+    /** Whether the pusher's files were corrupted, and no other member has ever served the image. */
+    private boolean mayHaveNoIntactCopy(Event<Write> push) {
+        return history.had(FaultKind.CORRUPT, push.node(), push.start(), Long.MAX_VALUE)
+                && history.nodes().stream()
+                        .filter(member -> !member.equals(push.node()))
+                        .flatMap(member -> heldAt(new Place(member, push.fact().name())).stream())
+                        .allMatch(held -> isOlder(held, push));
     }
 
     private void exitCode(Event<Sent> send) {

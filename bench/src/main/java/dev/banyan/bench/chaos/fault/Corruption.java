@@ -15,6 +15,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -42,6 +43,8 @@ final class Corruption {
     private static final Pattern MESSAGE = Pattern.compile("m \\d+ \\d+ end");
     private static final int MESSAGES_MAX = 8;
     private static final int DATABASE_BYTES_MAX = 16 << 20;
+
+    private record Candidate(Path file, BasicFileAttributes attributes, long changedMillis) {}
 
     private final Recorder recorder;
     private final Random random;
@@ -96,19 +99,34 @@ final class Corruption {
 
     private int damage(Node node) throws IOException {
         long newest = System.currentTimeMillis() - AGE_MILLIS_MIN;
-        List<Map.Entry<Path, BasicFileAttributes>> files = StoredFiles.below(node.directory()).entrySet().stream()
-                .filter(file -> file.getValue().size() >= FILE_BYTES_MIN
-                        && file.getValue().lastModifiedTime().toMillis() < newest
-                        && !file.getKey().startsWith(node.directory().resolve("state/topics")))
-                .sorted(Comparator.comparing(file -> file.getValue().lastModifiedTime(), Comparator.reverseOrder()))
+        List<Candidate> candidates = new ArrayList<>();
+        for (Map.Entry<Path, BasicFileAttributes> file :
+                StoredFiles.below(node.directory()).entrySet()) {
+            if (file.getValue().size() >= FILE_BYTES_MIN
+                    && !file.getKey().startsWith(node.directory().resolve("state/topics"))) {
+                candidates.add(new Candidate(file.getKey(), file.getValue(), changedMillis(file.getKey())));
+            }
+        }
+        List<Candidate> chosen = candidates.stream()
+                .filter(candidate -> candidate.changedMillis() < newest)
+                .sorted(Comparator.comparingLong(Candidate::changedMillis).reversed())
                 .limit(CANDIDATES_MAX)
-                .filter(file -> random.nextBoolean())
+                .filter(candidate -> random.nextBoolean())
                 .toList();
         int count = 0;
-        for (Map.Entry<Path, BasicFileAttributes> file : files) {
-            count += flip(node, file.getKey(), file.getValue()) ? 1 : 0;
+        for (Candidate candidate : chosen) {
+            count += flip(node, candidate.file(), candidate.attributes()) ? 1 : 0;
         }
         return count;
+    }
+
+    /** The inode's change time, because received files keep the modification time of their source, and images have a fixed one. */
+    private static long changedMillis(Path file) throws IOException {
+        try {
+            return ((FileTime) Files.getAttribute(file, "unix:ctime")).toMillis();
+        } catch (NoSuchFileException e) {
+            return Long.MAX_VALUE;
+        }
     }
 
     private boolean flip(Node node, Path file, BasicFileAttributes attributes) throws IOException {

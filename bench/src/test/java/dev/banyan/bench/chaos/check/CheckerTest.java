@@ -244,6 +244,18 @@ class CheckerTest {
         assertThat(violated()).containsExactly(Promise.I1, Promise.I2, Promise.I3);
     }
 
+    @Test
+    void anImageMustConvergeUnlessItsOnlyCopyWasCorrupted() {
+        add("a", new Operation.Pushed("image", 1, Result.SUCCESS, 0, List.of("a")));
+        assertThat(violated()).containsExactly(Promise.I3);
+
+        add("", new Incident.Fault(FaultKind.CORRUPT, List.of("a"), ""));
+        assertThat(violated()).isEmpty();
+
+        add("b", new Observation.Pulled("image", Copy.of(1)));
+        assertThat(violated()).containsExactly(Promise.I3);
+    }
+
     private void subscribe(long id, Start start) {
         add("b", new Observation.Opened(id, "t", start));
         add("b", new Observation.Notified(id, Signal.READY));
