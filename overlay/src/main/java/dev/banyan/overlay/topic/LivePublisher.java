@@ -491,10 +491,7 @@ final class LivePublisher<T> implements Publisher<T> {
 
         @Override
         public void receipt(LiveEffect.ReceiptReady receipt) {
-            // What was given up for another stream of this node says nothing about this one.
             List<Receipt.Departed> departed = receipt.departed().stream()
-                    .filter(gone ->
-                            gone.stream().isEmpty() || gone.stream().get().equals(receipt.stream()))
                     .map(LivePublisher.this::departed)
                     .toList();
             synchronized (lock) {

@@ -29,6 +29,9 @@ final class Channel {
     /** Both ends know that somebody waits to hear that all have the stream up to here. */
     long awaited;
 
+    /** The peer has said so, so the publisher is or was on its side. */
+    boolean peerAwaits;
+
     /** The peer does not keep what it is told of the stream. */
     boolean ignored;
     /** That is its answer to what it was told since it last told the stream itself. */
@@ -76,6 +79,11 @@ final class Channel {
     /** It leads to a child, which was told of the stream. */
     boolean isToldBelow() {
         return link.isChild() && ownAlias != 0;
+    }
+
+    /** Whether receipts may be pending below this child. An older one would fill its list of evictions with repeated names. */
+    boolean leadsToReceipts() {
+        return peerAwaits || (publisherBelow && !link.older);
     }
 
     Channel(PeerLink link, StreamState stream) {

@@ -325,6 +325,7 @@ final class LiveFrames {
             Channel channel = link.byPeerAlias(frame.alias());
             if (channel != null) {
                 channel.awaited = Math.max(channel.awaited, frame.until());
+                channel.peerAwaits = true;
                 parts.announcer().awaited(channel.stream, frame.until());
             }
         }

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -153,12 +154,50 @@ final class LiveReports {
         departed(new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED));
     }
 
-    private void departed(Departed member) {
-        lastDemoted.remove(member);
-        lastDemoted.add(member);
-        if (lastDemoted.size() > state.settings.departedLimit()) {
-            lastDemoted.remove(lastDemoted.iterator().next());
+    /** At the root: the members that the stream's watermark does not wait for, or that its count omits. */
+    List<Departed> omitted(StreamState stream) {
+        if (stream.omitted.isEmpty()) {
+            return List.of();
         }
+        stream.omitted.removeIf(member -> !mayBeOmitted(member, stream));
+        return stream.omitted.stream()
+                .map(member -> new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED))
+                .toList();
+    }
+
+    /** A child reports how many members it omits, not which, so all that it has named are omitted until none is. */
+    private boolean mayBeOmitted(NodeId member, StreamState stream) {
+        if (roster.staleCounts.isOverdue(member, stream)) {
+            return true;
+        }
+        if (member.equals(state.self)) {
+            return stream.isMissedHere();
+        }
+        NodeId via = roster.via(member);
+        boolean refused = via == null && roster.size() >= state.settings.rosterLimit();
+        for (Channel child : stream.channels) {
+            if (child.link.isChild() && (refused || child.link.peer.equals(via)) && omitsAnybody(child)) {
+                return true;
+            }
+        }
+        return roster.isGivenUp(member, stream.id);
+    }
+
+    private static boolean omitsAnybody(Channel child) {
+        return child.excluded ? child.stream.topic.isWantedThrough(child.link.number) : child.demoted > 0;
+    }
+
+    private <T> void remember(Set<T> latest, T entry) {
+        latest.remove(entry);
+        latest.add(entry);
+        if (latest.size() > state.settings.departedLimit()) {
+            latest.remove(latest.iterator().next());
+        }
+    }
+
+    private void departed(Departed member) {
+        remember(lastDemoted, member);
+        member.stream().map(state.streams::get).ifPresent(stream -> remember(stream.omitted, member.member()));
         if (departed.size() < state.settings.departedLimit()) {
             departed.add(member);
         } else {
@@ -183,6 +222,11 @@ final class LiveReports {
         child.height = report.height();
         roster.staleCounts.reported(child, report.memberRecords());
         roster.apply(child.peer, report.memberRecords());
+        List<Channel> unwanted = report.topics().isEmpty()
+                ? List.of()
+                : child.channels.values().stream()
+                        .filter(channel -> channel.excluded && !omitsAnybody(channel))
+                        .toList();
         report.topics().forEach(audience -> interests.childWants(child, audience, roster.isAnybodyMissing()));
         for (Extent extent : report.extents()) {
             Channel channel = child.byPeerAlias(extent.stream());
@@ -200,6 +244,10 @@ final class LiveReports {
                 state.send(child, new LiveFrame.Ignored(extent.stream()));
             }
         }
+        // The root stopped naming these members when they unsubscribed.
+        unwanted.stream()
+                .filter(channel -> channel.excluded && omitsAnybody(channel))
+                .forEach(this::excluded);
         report.departed().forEach(this::departed);
         if (report.topics().stream().anyMatch(audience -> child.refusedTopics.containsKey(audience.topic()))) {
             roster.coveredBy(child.peer)
@@ -268,12 +316,17 @@ final class LiveReports {
                 && topic.audience().members() == 0;
     }
 
-    private static int demotedBelow(Channel child) {
+    private int demotedBelow(Channel child) {
         if (!child.excluded) {
             return child.demoted;
         }
         SubscriberCount audience = child.stream.topic.children.get(child.link.number);
-        return audience == null ? 0 : audience.members();
+        if (audience != null) {
+            return audience.members();
+        }
+        // The child has reported only a pattern and is in no count, but the root names its members only while some are
+        // omitted.
+        return !state.root && omitsAnybody(child) ? 1 : 0;
     }
 
     /** Somebody below wants the topic, and has not said how far it is; who ignores a stream that has ended never will. */

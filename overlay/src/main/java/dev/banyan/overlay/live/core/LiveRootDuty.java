@@ -86,16 +86,37 @@ final class LiveRootDuty {
         if (members.isEmpty()) {
             return;
         }
+        List<Departed> news = new ArrayList<>();
+        List<Departed> repeated = new ArrayList<>();
         for (Departed member : members) {
+            // Evictions are kept as often as they occur: members count their own.
+            boolean known = member.cause() == Departed.Cause.DEMOTED && departed.remove(member);
+            (known && member.stream().isPresent() ? repeated : news).add(member);
             departed.addLast(member);
             if (departed.size() > state.settings.departedLimit()) {
                 departed.removeFirst();
             }
         }
-        receipts.departed(members);
+        tell(news, repeated);
+    }
+
+    /** Every child is told the news. Repeated names matter only to the receipts of their stream. */
+    private void tell(List<Departed> news, List<Departed> repeated) {
+        receipts.departed(news);
+        receipts.departed(repeated);
         for (PeerLink link : state.links.values()) {
-            if (link.isChild()) {
-                state.send(link, new LiveFrame.Evicted(members));
+            if (!link.isChild()) {
+                continue;
+            }
+            List<Departed> told = new ArrayList<>(news);
+            for (Departed member : repeated) {
+                Channel channel = link.channels.get(member.stream().orElseThrow());
+                if (channel != null && channel.leadsToReceipts()) {
+                    told.add(member);
+                }
+            }
+            if (!told.isEmpty()) {
+                state.send(link, new LiveFrame.Evicted(told));
             }
         }
     }
@@ -193,6 +214,11 @@ final class LiveRootDuty {
                 members = Math.min(members, stream.members);
             }
             boolean moves = !waits && floor != stream.toldFloor;
+            List<Departed> omitted = moves ? reports.omitted(stream) : List.of();
+            if (!omitted.isEmpty()) {
+                // The names precede the watermark, so every receipt that it completes has them.
+                tell(List.of(), omitted);
+            }
             if (moves || members != stream.members || waits != stream.frozen) {
                 stream.floor = floor;
                 stream.toldFloor = floor;

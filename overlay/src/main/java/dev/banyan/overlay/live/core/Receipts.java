@@ -1,9 +1,10 @@
 package dev.banyan.overlay.live.core;
 
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** Tells local publishers when every member has what they said, and who was lost on the way. */
@@ -11,7 +12,7 @@ final class Receipts {
     private static final class Waiting {
         final long number;
         final long end;
-        final List<Departed> departed = new ArrayList<>(0);
+        final LinkedHashSet<Departed> departed = new LinkedHashSet<>(0);
         /** The same root speaks since then, all the time. */
         boolean sameRoot;
 
@@ -22,7 +23,13 @@ final class Receipts {
         }
     }
 
+    /** The members that were named for a stream while its log ended at {@code end}. */
+    private record Named(long end, LinkedHashSet<Departed> members) {}
+
     private final LiveState state;
+    /** For a receipt that is requested after the watermark has passed its message. */
+    private final TreeMap<StreamId, Named> lastNamed = new TreeMap<>();
+
     private final TreeMap<StreamId, Deque<Waiting>> waiting = new TreeMap<>();
     private final TreeMap<StreamId, Integer> audiencesTold = new TreeMap<>();
 
@@ -40,21 +47,49 @@ final class Receipts {
         if (line.size() >= state.settings.receiptLimit()) {
             state.refuse("acknowledgement of message " + number + " of " + id, "receipt-limit");
         } else {
-            line.add(new Waiting(number, end, state.term != null));
+            Waiting receipt = new Waiting(number, end, state.term != null);
+            Named named = lastNamed.get(id);
+            if (named != null && end <= named.end()) {
+                receipt.departed.addAll(named.members());
+            }
+            line.add(receipt);
             floorChanged(stream);
         }
     }
 
     void departed(List<Departed> members) {
-        for (Deque<Waiting> line : waiting.values()) {
-            for (Waiting receipt : line) {
-                for (Departed member : members) {
-                    if (receipt.departed.size() < state.settings.departedLimit()
-                            && !receipt.departed.contains(member)) {
-                        receipt.departed.add(member);
-                    }
-                }
+        for (Departed member : members) {
+            if (member.stream().isEmpty()) {
+                waiting.values().forEach(line -> name(member, line));
+                continue;
             }
+            StreamState stream = state.streams.get(member.stream().get());
+            if (stream != null && stream.local) {
+                demoted(member, stream);
+            }
+        }
+    }
+
+    private void demoted(Departed member, StreamState stream) {
+        Named named = lastNamed.get(stream.id);
+        if (named == null || named.end() != stream.have) {
+            named = new Named(stream.have, new LinkedHashSet<>());
+            lastNamed.put(stream.id, named);
+        }
+        add(member, named.members());
+        Deque<Waiting> line = waiting.get(stream.id);
+        if (line != null) {
+            name(member, line);
+        }
+    }
+
+    private void name(Departed member, Deque<Waiting> line) {
+        line.forEach(receipt -> add(member, receipt.departed));
+    }
+
+    private void add(Departed member, Set<Departed> members) {
+        if (members.size() < state.settings.departedLimit()) {
+            members.add(member);
         }
     }
 
@@ -70,8 +105,8 @@ final class Receipts {
         Deque<Waiting> line = waiting.get(stream.id);
         while (line != null && !line.isEmpty() && line.peek().end <= stream.toldFloor) {
             Waiting done = line.remove();
-            state.emit(
-                    new LiveEffect.ReceiptReady(stream.id, done.number, stream.members, done.departed, done.sameRoot));
+            state.emit(new LiveEffect.ReceiptReady(
+                    stream.id, done.number, stream.members, List.copyOf(done.departed), done.sameRoot));
         }
         if (audiencesTold.getOrDefault(stream.id, 0) != stream.members) {
             audiencesTold.put(stream.id, stream.members);
@@ -86,7 +121,8 @@ final class Receipts {
         while (line != null && last != null && !line.isEmpty() && line.peek().end <= last.offset()) {
             Waiting done = line.remove();
             // The watermark may be another root's, whose evictions this node has not heard of.
-            state.emit(new LiveEffect.ReceiptReady(stream.id, done.number, last.members(), done.departed, false));
+            state.emit(new LiveEffect.ReceiptReady(
+                    stream.id, done.number, last.members(), List.copyOf(done.departed), false));
         }
         if (line != null && !line.isEmpty()) {
             state.emit(new LiveEffect.PublisherFailed(
@@ -95,5 +131,6 @@ final class Receipts {
                             + " was lost, as can happen while the tree changes; the message may have been delivered"));
         }
         audiencesTold.remove(stream.id);
+        lastNamed.remove(stream.id);
     }
 }

@@ -82,6 +82,13 @@ final class StaleCounts {
         return count;
     }
 
+    /** Whether an overdue claim to the member is subtracted from the stream's subscriber count. */
+    boolean isOverdue(NodeId member, StreamState stream) {
+        return byName.getOrDefault(member.name(), List.of()).stream()
+                .anyMatch(
+                        claim -> claim.member().equals(member) && overdue.contains(claim) && isCounted(claim, stream));
+    }
+
     private boolean isCounted(Claim claim, StreamState stream) {
         PeerLink child = state.links.get(claim.link());
         Channel channel = child == null ? null : child.channels.get(stream.id);

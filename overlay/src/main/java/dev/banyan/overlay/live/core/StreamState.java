@@ -1,7 +1,9 @@
 package dev.banyan.overlay.live.core;
 
+import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,9 @@ final class StreamState {
 
     /** Somebody waits to hear that all have it up to here. */
     long awaited;
+
+    /** Members at or below this node that were demoted, oldest first. The root removes those that count again. */
+    final LinkedHashSet<NodeId> omitted = new LinkedHashSet<>(0);
 
     boolean frozen;
     int members;

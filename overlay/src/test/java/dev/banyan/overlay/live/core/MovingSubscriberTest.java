@@ -84,6 +84,33 @@ class MovingSubscriberTest extends OneNode {
     }
 
     @Test
+    void laterReceiptsNameTheMemberUntilItIsWithdrawn() {
+        publishesAsRoot();
+        acknowledges(LINK, PEER, FAR, 1);
+        acknowledges(OTHER_LINK, OTHER, FAR, 2);
+        waits(31);
+        assertThat(namedInTheReceiptOf(new StreamPosition(4, 4000))).containsExactly(FAR);
+
+        firstChildWithdraws(FAR);
+        assertThat(namedInTheReceiptOf(new StreamPosition(5, 5000))).isEmpty();
+    }
+
+    private List<NodeId> namedInTheReceiptOf(StreamPosition message) {
+        effects.clear();
+        publishes(OWN, message, 1000);
+        core.receiptAsked(++now, OWN, message.number(), message.offset());
+        List<Extent> extents = List.of(new Extent(1, message.offset(), message, false, 0));
+        for (int link : List.of(LINK, OTHER_LINK)) {
+            effects.addAll(says(link, new LiveFrame.Report(1, List.of(), List.of(), extents, List.of())));
+        }
+        waits(1);
+        assertOneMemberAcknowledged();
+        return only(LiveEffect.ReceiptReady.class, effects).get(0).departed().stream()
+                .map(Departed::member)
+                .toList();
+    }
+
+    @Test
     void closingTheFormerParentsLinkReleasesTheReceipt() {
         publishesAsRoot();
         acknowledges(LINK, PEER, FAR, 1);

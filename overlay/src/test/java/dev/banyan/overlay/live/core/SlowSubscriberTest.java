@@ -130,6 +130,17 @@ class SlowSubscriberTest extends OneNode {
         assertThat(membersThatHaveTheLast()).containsExactly(1);
     }
 
+    @Test
+    void isNamedInAReceiptThatIsRequestedAfterTheWatermarkHasPassed() {
+        publishesForAMinute();
+        now += SECOND;
+        core.tick(++now);
+
+        assertThat(only(LiveEffect.ReceiptReady.class, core.receiptAsked(++now, OWN, end.number(), end.offset())))
+                .flatExtracting(LiveEffect.ReceiptReady::departed)
+                .containsExactly(new Departed(ME, Optional.of(OWN), Departed.Cause.DEMOTED));
+    }
+
     private List<Integer> membersThatHaveTheLast() {
         now += SECOND;
         core.tick(++now);
