@@ -84,8 +84,12 @@ final class Absences {
                 .min()
                 .orElse(rootSinceNanos);
         overdue.clear();
-        long forgotten = state.archive.forgottenNanos;
-        absent.put(state.self, new Absence(since, forgotten >= since ? forgotten : LiveState.NEVER, state.nowNanos));
+        long forgotten = state.archive.forgottenNanos >= since ? state.archive.forgottenNanos : LiveState.NEVER;
+        if (lossNanos >= rootSinceNanos) {
+            // Only this root's tree was interrupted. To a tree that was separate then, a loss is a forgotten stream.
+            forgotten = Math.max(forgotten, lossNanos);
+        }
+        absent.put(state.self, new Absence(since, forgotten, state.nowNanos));
         state.involved = true;
         parent = null;
     }

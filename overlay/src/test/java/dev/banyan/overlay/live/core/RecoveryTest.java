@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a node makes of its own pauses and of its neighbours' recovery messages. */
@@ -97,6 +98,48 @@ class RecoveryTest extends OneNode {
 
         assertThat(sent(RecoveryMessage.Coverage.class, reports(LINK, under(ME, PEER, 3))))
                 .hasSize(1);
+    }
+
+    /** As root, this node gives up on a member that was cut off, and then joins another tree. */
+    private RecoveryMessage.Absent stepsDownAfterALoss(boolean restarts) {
+        core.rootChanged(++now, true);
+        opensAChild(LINK, FAR);
+        reports(LINK, under(ME, FAR, 1));
+        core.linkClosed(++now, LINK, false);
+        now += 30 * SECOND;
+        core.tick(now);
+        if (restarts) {
+            NodeId restarted = new NodeId(FAR.name(), 2, FAR.address());
+            opensAChild(OTHER_LINK, restarted);
+            reports(OTHER_LINK, under(ME, restarted, 1));
+        } else {
+            now += 121 * SECOND;
+            core.tick(now);
+        }
+        now += 5 * SECOND;
+        core.rootChanged(++now, false);
+        List<RecoveryMessage.Absent> told =
+                sent(RecoveryMessage.Absent.class, core.linkOpened(++now, PARENT_LINK, OTHER, LinkRole.PARENT));
+        assertThat(told).extracting(RecoveryMessage.Absent::member).containsExactly(ME);
+        return told.get(0);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 60, 1", "false, 60, 1", "true, 1, 0", "false, 1, 0"})
+    void aFormerRootsLossInterruptsATreeThatWasSeparateAtTheTime(boolean restarts, int rootSeconds, int interruptions) {
+        RecoveryMessage.Absent told = stepsDownAfterALoss(restarts);
+
+        core = withSettings("");
+        core.rootChanged(++now, true);
+        core.subscribed(++now, SUBSCRIPTION, TOPIC, StartAt.LATEST, SlowPolicy.BLOCK);
+        core.granted(++now, SUBSCRIPTION, 1 << 20);
+        now += rootSeconds * SECOND;
+        opensAChild(LINK, PEER);
+        reports(LINK, under(ME, PEER, 1));
+        List<LiveEffect> effects =
+                says(LINK, new RecoveryMessage.Absent(PEER, told.ageNanos(), told.forgottenAgeNanos()));
+
+        assertThat(only(LiveEffect.SubscriptionInterrupted.class, effects)).hasSize(interruptions);
     }
 
     @Test
