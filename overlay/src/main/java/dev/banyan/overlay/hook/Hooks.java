@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -70,6 +71,8 @@ public final class Hooks implements AutoCloseable {
     private final ThreadPoolExecutor runs;
     private final ThreadPoolExecutor deployedRuns;
     private final Map<String, Turn> turns = new HashMap<>();
+    /** The commits whose transfers have yet to report, oldest first; one per running transfer. Only for {@link #desk}. */
+    private final List<Owed> unreported = new ArrayList<>();
 
     private int runsSinceSweep;
     private Set<HookRecord> orphans = Set.of();
@@ -101,6 +104,8 @@ public final class Hooks implements AutoCloseable {
     /** What is to be run when something has its name: {@link Hooks#owe} gives it. */
     public static final class Owed {
         private final HookRecord note;
+        /** Whether a later send of the name has reported first. Only for the desk. */
+        private boolean overtaken;
 
         private Owed(HookRecord note) {
             this.note = note;
@@ -211,7 +216,13 @@ public final class Hooks implements AutoCloseable {
             if (known.isEmpty()) {
                 notes.write(note);
             }
-            return new Owed(known.orElse(note));
+            Owed owed = new Owed(known.orElse(note));
+            desk.execute(() -> {
+                unreported.removeIf(other -> other.note.transfer().equals(note.transfer())
+                        && other.note.target().equals(note.target()));
+                unreported.add(owed);
+            });
+            return owed;
         } catch (IOException e) {
             throw StoreException.of("record the pending hook for", target, e);
         }
@@ -284,7 +295,12 @@ public final class Hooks implements AutoCloseable {
 
     /** It did not get its name. */
     public void forget(Owed owed) {
-        desk.execute(() -> notes.remove(owed.note));
+        desk.execute(() -> drop(owed));
+    }
+
+    private void drop(Owed owed) {
+        unreported.remove(owed);
+        notes.remove(owed.note);
     }
 
     /**
@@ -293,7 +309,32 @@ public final class Hooks implements AutoCloseable {
      * @param told hears how that has ended, on a thread of the hooks; must not block
      */
     public void run(Owed owed, Consumer<HookRun> told) {
-        desk.execute(() -> arrive(new Job(owed.note, told)));
+        desk.execute(() -> committed(owed, told));
+    }
+
+    /** As {@link #run} if it has its name, and otherwise as {@link #forget}. While the node stops, the run stays pending. */
+    public void runIfCommitted(Owed owed, Consumer<HookRun> told) {
+        desk.execute(() -> {
+            if (owed.note.hasItsName()) {
+                committed(owed, told);
+            } else {
+                drop(owed);
+            }
+        });
+    }
+
+    /** The inode does not show every later send: one with the same content keeps it, and the file system reuses it. */
+    private void committed(Owed owed, Consumer<HookRun> told) {
+        unreported.subList(0, Math.max(0, unreported.indexOf(owed))).stream()
+                .filter(earlier -> earlier.note.target().equals(owed.note.target()))
+                .forEach(earlier -> earlier.overtaken = true);
+        unreported.remove(owed);
+        Job job = new Job(owed.note, told);
+        if (owed.overtaken) {
+            skip(job);
+        } else {
+            arrive(job);
+        }
     }
 
     /**

@@ -4,6 +4,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.release.core.ReleaseClock;
+import dev.banyan.overlay.release.receive.StoredClock;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import java.time.Duration;
@@ -23,6 +24,7 @@ public final class ReleaseStamps {
 
     private final Questions<String, Long> questions;
     private final ToLongFunction<String> applied;
+    private final StoredClock stored;
     private final ReleaseClock clock = new ReleaseClock();
 
     /** Completes when a tree neighbour has announced what is on offer, or when a send has waited for that in vain. */
@@ -30,9 +32,11 @@ public final class ReleaseStamps {
             new AtomicReference<>(new CompletableFuture<>());
 
     /** @param applied reads the stored reading of a name's last release or rollback on this node; may block */
-    public ReleaseStamps(QueryService desk, ToLongFunction<String> applied) {
+    public ReleaseStamps(QueryService desk, ToLongFunction<String> applied, StoredClock stored) {
         this.questions = desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(Long.class));
         this.applied = applied;
+        this.stored = stored;
+        clock.observe(stored.resumeMillis(), System.currentTimeMillis());
         questions.answer(this::latest);
     }
 
@@ -48,6 +52,7 @@ public final class ReleaseStamps {
         synchronized (clock) {
             clock.observe(millis, System.currentTimeMillis());
         }
+        stored.raiseLater(millis);
     }
 
     /** Whether a tree neighbour is connected and has announced what is on offer. */
@@ -72,9 +77,7 @@ public final class ReleaseStamps {
                     .completeOnTimeout(false, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         }
-        synchronized (clock) {
-            return clock.next(System.currentTimeMillis());
-        }
+        return issue();
     }
 
     /**
@@ -91,9 +94,16 @@ public final class ReleaseStamps {
             // A recipient is not in the group yet, or there are too many to name.
             ask(name, List.of());
         }
+        return issue();
+    }
+
+    private long issue() {
+        long millis;
         synchronized (clock) {
-            return clock.next(System.currentTimeMillis());
+            millis = clock.next(System.currentTimeMillis());
         }
+        stored.raise(millis);
+        return millis;
     }
 
     private void ask(String name, List<String> members) {

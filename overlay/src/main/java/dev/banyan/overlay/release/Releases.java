@@ -81,7 +81,8 @@ public final class Releases {
         this.storage = storage;
         this.sender = sender;
         this.resolver = resolver;
-        this.stamps = new ReleaseStamps(desk, this::appliedMillis);
+        this.stamps =
+                new ReleaseStamps(desk, this::appliedMillis, storage.files().clock());
         this.supply = new VersionSupply(self, desk, storage, sender);
         questions.answer(this::held);
     }

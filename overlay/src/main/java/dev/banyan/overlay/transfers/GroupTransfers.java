@@ -592,6 +592,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 
         @Override
         public void ended() {
+            // Before a successor that waits for this transfer can commit.
+            completion.transferEnded();
             closed.complete(null);
             completion.offerEnded();
             settled.complete(Optional.of("the transfer from " + id.source() + " ended early"));

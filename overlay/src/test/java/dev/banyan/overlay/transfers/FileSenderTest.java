@@ -11,13 +11,16 @@ import dev.banyan.overlay.bulk.BulkSettings;
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.release.ReleaseStamps;
+import dev.banyan.overlay.release.receive.StoredClock;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.tree.config.Section;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -33,7 +36,10 @@ class FileSenderTest {
         TransferWiring wiring =
                 group.wiring(new TransferFactory(null, disk, BulkSettings.from(bulk), null, null, System::nanoTime));
         List<GroupTransfers.Sending> submitted = new ArrayList<>();
-        ReleaseStamps stamps = new ReleaseStamps(new QueryService(1000, null), name -> 0);
+        ReleaseStamps stamps = new ReleaseStamps(
+                new QueryService(1000, null),
+                name -> 0,
+                new StoredClock(Optional.empty(), Runnable::run, InstantSource.system()));
         stamps.knowsOffers(true);
         FileSender sender = new FileSender(
                 wiring,

@@ -12,6 +12,7 @@ import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.release.core.ClockMark;
 import dev.banyan.overlay.release.core.FileOrder;
 import dev.banyan.overlay.release.core.ReleaseClock;
 import dev.banyan.tree.protocol.LinkRole;
@@ -93,6 +94,20 @@ class SendOrderSimulationTest {
         });
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSourceThatRestartsInIsolationReplacesTheFileThatItHasReceived(boolean oldRelays) {
+        forEachSeed(oldRelays, chain -> {
+            chain.assertAllHave(chain.send(0));
+            chain.assertAllHave(chain.send(MEMBERS - 1));
+            chain.restart(0);
+            chain.cut(0);
+            TransferHeader last = chain.send(0);
+            chain.connect(0);
+            chain.assertAllHave(last);
+        });
+    }
+
     private static TransferHeader highest(List<TransferHeader> sent) {
         return sent.stream()
                 .reduce((one, other) -> other.follows(one) ? other : one)
@@ -103,7 +118,7 @@ class SendOrderSimulationTest {
         IntStream.range(0, SEEDS).forEach(seed -> scenario.accept(new Chain(seed, oldRelays)));
     }
 
-    /** One incarnation of a member. Its outcomes and its file outlast it. */
+    /** One incarnation of a member. Its outcomes, its file and its clock mark outlast it. */
     private static final class Node {
         final NodeId id;
         final TransferCoordinator coordinator;
@@ -114,11 +129,18 @@ class SendOrderSimulationTest {
         final Deque<TransferMessage> fromChild = new ArrayDeque<>();
         FileOrder order = new FileOrder(100);
         String file = "";
+        ClockMark mark = ClockMark.NONE;
 
         Node(int index, long incarnation) {
             id = new NodeId("n" + index, incarnation, "n" + index + ":1");
             coordinator =
                     new TransferCoordinator(Fixtures.member(id), Fixtures.directorySettings(), new NeighboursOnly());
+        }
+
+        void storeClock(long wallMillis) {
+            if (!mark.covers(clock.latestMillis(), wallMillis)) {
+                mark = ClockMark.of(clock.latestMillis(), wallMillis);
+            }
         }
     }
 
@@ -164,6 +186,9 @@ class SendOrderSimulationTest {
             Node after = new Node(index, before.id.incarnation() + 1);
             after.order = before.order;
             after.file = before.file;
+            after.mark = before.mark;
+            long wallMillis = wallMillis();
+            after.clock.observe(after.mark.resumeMillis(wallMillis), wallMillis);
             nodes.set(index, after);
             IntStream.of(links).forEach(this::connect);
         }
@@ -180,6 +205,7 @@ class SendOrderSimulationTest {
                     1,
                     RecipientSet.ALL,
                     new TransferKind.File(node.clock.next(wallMillis())));
+            node.storeClock(wallMillis());
             node.heard.add(header.id());
             apply(index, node.coordinator.send(0, header, 0, Optional.empty()));
             return header;
@@ -229,6 +255,7 @@ class SendOrderSimulationTest {
             Node node = nodes.get(index);
             if (message instanceof TransferMessage.Announce announce) {
                 node.clock.observe(announce.header().stamp().millis(), wallMillis());
+                node.storeClock(wallMillis());
                 node.heard.add(announce.header().id());
             }
             apply(index, node.coordinator.messageReceived(0, nodes.get(from).id, message));

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class ReceiveCompletion implements Activation.Listener {
     private final Hooks hooks;
     private final Reservations reservations;
+    private final StoredClock clock;
     private final TransferHeader header;
     private final BooleanSupplier isAuthentic;
 
@@ -26,6 +27,7 @@ public final class ReceiveCompletion implements Activation.Listener {
     private volatile Hooks.@Nullable Owed hook;
     private volatile @Nullable Activation activation;
     private volatile boolean unchanged;
+    private volatile boolean hasResult;
     private volatile Optional<String> requiredContent = Optional.empty();
 
     /** @param isAuthentic whether the transfer may start a hook; a repeated release is reported before its signature is verified */
@@ -33,6 +35,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         this.isAuthentic = isAuthentic;
         this.hooks = storage.hooks();
         this.reservations = storage.directories().reservations();
+        this.clock = storage.files().clock();
         this.header = header;
     }
 
@@ -82,7 +85,7 @@ public final class ReceiveCompletion implements Activation.Listener {
             return;
         }
         requireNotDeployed(target);
-        owe(target, what, "", wasThere);
+        prepareCommit(target, what, "", wasThere);
         ReceivedFiles.Delivery file = delivery;
         if (file != null && hook != null) {
             file.hookIsDue();
@@ -94,7 +97,7 @@ public final class ReceiveCompletion implements Activation.Listener {
         if (about.change() != Activation.Change.REPEAT) {
             requireNotDeployed(about.target());
         }
-        owe(about.target(), about.files(), about.version(), about.change() != Activation.Change.SWITCH);
+        prepareCommit(about.target(), about.files(), about.version(), about.change() != Activation.Change.SWITCH);
         activation = about;
     }
 
@@ -107,7 +110,9 @@ public final class ReceiveCompletion implements Activation.Listener {
         }
     }
 
-    private void owe(Path target, Path what, String version, boolean wasThere) throws StoreException {
+    /** Records what a restart after the commit must find. */
+    private void prepareCommit(Path target, Path what, String version, boolean wasThere) throws StoreException {
+        clock.raise(header.stamp().millis());
         unchanged = wasThere;
         if (hooks.areStartedBy(header) && isAuthentic.getAsBoolean()) {
             hook = hooks.owe(header, target, what, version, wasThere);
@@ -132,6 +137,9 @@ public final class ReceiveCompletion implements Activation.Listener {
      */
     public void stateChanged(MemberState state, Consumer<MemberState> next) {
         Hooks.Owed owed = hook;
+        if (owed != null && state.isFinal()) {
+            hasResult = true;
+        }
         boolean succeeded = state instanceof MemberState.Verified || (state.isFinal() && isRepeat());
         if (!succeeded) {
             if (owed != null && state.isFinal()) {
@@ -145,6 +153,14 @@ public final class ReceiveCompletion implements Activation.Listener {
             hooks.run(owed, run -> hookEnded(run, next));
         } else {
             next.accept(activation == null ? state : new MemberState.Verified(skippedHook()));
+        }
+    }
+
+    /** The transfer has ended and its disk work is done. A commit that was under way reports no state, so its hook is started here. */
+    public void transferEnded() {
+        Hooks.Owed owed = hook;
+        if (owed != null && !hasResult) {
+            hooks.runIfCommitted(owed, run -> hookEnded(run, state -> {}));
         }
     }
 

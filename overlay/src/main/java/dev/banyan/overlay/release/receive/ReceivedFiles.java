@@ -15,6 +15,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +32,7 @@ public final class ReceivedFiles {
     private static final int NAME_LOCKS = 64;
 
     private final Optional<OutcomeStore> receipts;
+    private final StoredClock clock;
     private final Executor disk;
     /** Held during disk work for a name; taken before the lock of this object. */
     private final List<Object> nameLocks =
@@ -42,9 +44,9 @@ public final class ReceivedFiles {
     private long lastNumber;
 
     /**
-     * Reads the stored outcomes. Blocking.
+     * Reads the stored outcomes and clock reading. Blocking.
      *
-     * @param directory for the outcomes, created when needed; if empty, they last as long as the process
+     * @param directory for both, created when needed; if empty, they last as long as the process
      * @param disk stores outcomes that arise on an event loop; may refuse
      */
     public ReceivedFiles(Optional<Path> directory, Executor disk) {
@@ -53,6 +55,7 @@ public final class ReceivedFiles {
 
     ReceivedFiles(Optional<Path> directory, Executor disk, int receiptsMax) {
         this.receipts = directory.map(OutcomeStore::new);
+        this.clock = new StoredClock(directory, disk, InstantSource.system());
         this.disk = disk;
         this.order = new FileOrder(receiptsMax);
         for (StoredOutcome receipt : receipts.map(OutcomeStore::load).orElse(List.of())) {
@@ -60,6 +63,11 @@ public final class ReceivedFiles {
             Optional.ofNullable(receipt.hook()).ifPresent(run -> hooks.put(receipt.key(), run));
             lastNumber = receipt.number();
         }
+    }
+
+    /** The highest clock reading of the files, releases and rollbacks that this node knows. It is stored beside the outcomes. */
+    public StoredClock clock() {
+        return clock;
     }
 
     /** A file that addresses this member is on offer until {@link Delivery#ended}. Does not block. */
