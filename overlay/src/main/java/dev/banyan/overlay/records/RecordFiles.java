@@ -59,6 +59,15 @@ public record RecordFiles(Path directory) {
         }
     }
 
+    /** Whether this version of a record is stored and readable. */
+    public boolean holds(DurableRecord record) {
+        try {
+            return read(file(record.id())).stamp().equals(record.stamp());
+        } catch (IOException | IllegalArgumentException e) {
+            return false;
+        }
+    }
+
     /** Writes a record durably, and returns its file. */
     public Path write(DurableRecord record) throws IOException {
         SecretFiles.write(SecretFiles.Content.open(file(record.id()), RecordCodec.toText(record)));

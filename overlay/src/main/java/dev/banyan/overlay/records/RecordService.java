@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -172,7 +173,7 @@ public final class RecordService implements SideChannel {
         }
     }
 
-    /** Adds a record that was signed elsewhere. Completes with whether it is valid and stored. */
+    /** Adds a record that was signed elsewhere. Completes with whether it is valid and applied. A failed write is retried in the background. */
     public CompletableFuture<Boolean> submit(DurableRecord record) {
         return ask(() -> core.write(record));
     }
@@ -342,6 +343,11 @@ public final class RecordService implements SideChannel {
                 events.stored(record);
                 revocation.ifPresent(one -> events.revoked(record, one, cutsTree));
             });
+        }
+
+        @Override
+        public Set<RecordId> unsaved() {
+            return writer.map(RecordWriter::unsaved).orElse(Set.of());
         }
 
         private boolean hasChild(String name) {

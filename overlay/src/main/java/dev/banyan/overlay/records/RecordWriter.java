@@ -3,10 +3,12 @@ package dev.banyan.overlay.records;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordId;
 import java.io.IOException;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,11 @@ final class RecordWriter {
 
     boolean hasUnsaved() {
         return !unsaved.isEmpty();
+    }
+
+    /** A view of the slots whose newest change has failed. */
+    Set<RecordId> unsaved() {
+        return Collections.unmodifiableSet(unsaved.keySet());
     }
 
     /** Tries all unsaved changes. One that fails does not hold back the others. */

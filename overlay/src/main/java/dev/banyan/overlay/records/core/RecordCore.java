@@ -1,12 +1,15 @@
 package dev.banyan.overlay.records.core;
 
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.records.core.RecordMessage.Verdict;
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -24,8 +27,11 @@ public final class RecordCore {
     public interface Actions {
         void send(int link, RecordMessage message);
 
-        /** Persists and applies a record before it returns. */
+        /** Applies a record before it returns, and persists it or adds it to {@link #unsaved}. */
         void store(DurableRecord record);
+
+        /** The slots whose latest change is not on disk yet. Their records are relayed, but not confirmed. */
+        Set<RecordId> unsaved();
 
         void delete(RecordId id);
 
@@ -178,7 +184,10 @@ public final class RecordCore {
 
     private void summarize(int link, Peer peer) {
         if (peer.sentDigest == null) {
-            peer.sentDigest = table.digest();
+            // The table's digest would confirm all its records.
+            peer.sentDigest = actions.unsaved().isEmpty()
+                    ? table.digest()
+                    : Sha256.hex(("unsaved " + table.digest()).getBytes(StandardCharsets.US_ASCII));
             actions.send(link, new RecordMessage.Summary(peer.sentDigest));
         }
     }
@@ -210,14 +219,13 @@ public final class RecordCore {
             }
             verdicts.add(verdict);
         }
-        actions.held(link, offer.stamps()::contains);
         actions.send(link, new RecordMessage.Answer(verdicts));
     }
 
     private Verdict judge(long nowNanos, Peer peer, RecordStamp stamp) {
         RecordId id = stamp.id();
         if (holds(stamp)) {
-            return Verdict.HELD;
+            return actions.unsaved().contains(id) ? Verdict.LATER : Verdict.HELD;
         }
         boolean distrusted = id.isOfAuthority()
                 ? peer.rejected.contains(id.author()) || peer.rejected.size() >= 2 * REJECTED_MAX

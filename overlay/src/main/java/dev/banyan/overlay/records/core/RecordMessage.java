@@ -7,11 +7,11 @@ public sealed interface RecordMessage {
     /** Maximum number of stamps in an offer. Their records fit into the send buffer of a link. */
     int OFFER_MAX = 32;
 
-    /** The digest of all the sender's records; sent once per link. If the two digests differ, each end offers all its records. */
+    /** The digest of all the sender's records; sent once per link. If the two digests differ, each end offers all its records. A sender with unsaved records alters it. */
     record Summary(String digest) implements RecordMessage {}
 
     /**
-     * Records that the sender has.
+     * Records that the sender can deliver. It may not have stored them yet.
      *
      * @param last whether the sender has now offered all its records
      */
@@ -39,7 +39,7 @@ public sealed interface RecordMessage {
         WANTED,
         /** The sender has a newer version, or does not accept this one. */
         DECLINED,
-        /** Its author has exceeded the update rate; it must be offered again. */
+        /** Its author has exceeded the update rate, or the sender has failed to store it; it must be offered again. */
         LATER
     }
 }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -153,6 +154,56 @@ class RecordSimulationTest {
     }
 
     @Test
+    void aPeerWithAFullDiskRelaysARecordAtOnceAndConfirmsItOnceItIsStored() {
+        for (int seed : SEEDS) {
+            Network network = new Network(seed, 3);
+            Node sender = network.nodes.get(0);
+            Node relay = network.nodes.get(1);
+            Node leaf = network.nodes.get(2);
+            DurableRecord watched = record(AUTHORITY, "a", 1, "x");
+            AtomicBoolean confirmed = new AtomicBoolean();
+            sender.onHeld = which -> confirmed.compareAndSet(false, which.test(watched.stamp()));
+            relay.full = true;
+            network.connect(sender, relay);
+            network.connect(relay, leaf);
+            network.run(network.random.nextInt(5));
+
+            sender.core.write(watched);
+            while (!leaf.disk.containsValue(watched)) {
+                assertThat(network.run(1)).as("seed %d makes progress", seed).isTrue();
+            }
+            assertThat(network.nowNanos).isZero();
+            network.run(50);
+            assertThat(confirmed).as("seed %d", seed).isFalse();
+
+            relay.disk.putAll(relay.unwritten);
+            relay.unwritten.clear();
+            assertThat(network.run(1_000)).as("messages are still being sent").isFalse();
+            assertThat(confirmed).as("seed %d", seed).isTrue();
+        }
+    }
+
+    @Test
+    void equalTablesDoNotConfirmARecordThatIsNotStored() {
+        for (int seed : SEEDS) {
+            Network network = new Network(seed, 2);
+            Node sender = network.nodes.get(0);
+            Node peer = network.nodes.get(1);
+            DurableRecord watched = record(AUTHORITY, "a", 1, "x");
+            sender.onHeld = which -> assertThat(which.test(watched.stamp())).isFalse();
+            sender.full = seed % 2 == 0;
+            peer.full = true;
+            sender.core.write(watched);
+            peer.core.write(watched);
+
+            network.connect(sender, peer);
+            network.run(50);
+
+            assertThat(sender.reconciled).as("seed %d", seed).isTrue();
+        }
+    }
+
+    @Test
     void anHonestAuthorIsToldWhenItsQuotaIsExhausted() {
         RecordCore core = new Network(0, 1).any().core;
         for (int i = 0; i < RecordTable.QUOTA; i++) {
@@ -238,9 +289,11 @@ class RecordSimulationTest {
         final Network network;
         final String name;
         final Map<RecordId, DurableRecord> disk = new TreeMap<>();
+        final Map<RecordId, DurableRecord> unwritten = new TreeMap<>();
         final List<String> toReview = new ArrayList<>();
         RecordCore core;
         Consumer<Predicate<RecordStamp>> onHeld = which -> {};
+        boolean full;
         boolean reconciled;
         int verifications;
 
@@ -287,10 +340,15 @@ class RecordSimulationTest {
 
         @Override
         public void store(DurableRecord record) {
-            disk.put(record.id(), record);
+            (full ? unwritten : disk).put(record.id(), record);
             if (record.id().key().startsWith(REVOKED)) {
                 toReview.add(record.id().key().substring(REVOKED.length()));
             }
+        }
+
+        @Override
+        public Set<RecordId> unsaved() {
+            return unwritten.keySet();
         }
 
         @Override

@@ -128,12 +128,8 @@ public final class RevokeCommand implements Runnable {
                 submit(node.client(), record);
                 requireCovered(record);
             } else if (name != null && exported != null && caDirectory != null) {
-                DurableRecord record = sign(
-                        name,
-                        new CaDirectory(caDirectory),
-                        new IssuerDirectory(caDirectory).node(name),
-                        false,
-                        List.of());
+                DurableRecord record =
+                        sign(name, new CaDirectory(caDirectory), new IssuerDirectory(caDirectory), false, List.of());
                 Files.writeString(exported, RecordCodec.toText(record));
                 console.print(
                         "wrote " + exported + "; " + name + " is not revoked until you run 'banyan revoke --import "
@@ -169,10 +165,20 @@ public final class RevokeCommand implements Runnable {
         }
         // The node verifies the signature first.
         node.client().revoke(RecordCodec.toText(record));
-        Optional<Revocation> extended = issuer.node(revocation.name()).flatMap(enrolled -> enrolled.extend(revocation));
+        Optional<Revocation> extended =
+                intactNode(issuer, revocation.name()).flatMap(enrolled -> enrolled.extend(revocation));
         return extended.isPresent()
                 ? RecordSignatures.of(extended.get(), issuer.ca().read().signer())
                 : record;
+    }
+
+    /** A damaged entry must not block a revocation. {@link #sign} and {@link #requireCovered} report it. */
+    private static Optional<EnrolledNode> intactNode(IssuerDirectory issuer, String target) {
+        try {
+            return issuer.node(target);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     /** The node may have renewed its certificate since the revocation was signed. */
@@ -216,15 +222,24 @@ public final class RevokeCommand implements Runnable {
             throw new CommandFailedException("node " + status.name()
                     + " is not the issuer; run this on the issuer, or name the CA's directory with --ca");
         }
-        Optional<EnrolledNode> enrolled = issuer.node(target);
         boolean isMember =
                 client.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(target));
         List<String> kept = RecordSignatures.keptOf(
                 target, RecordFiles.in(node.stateDirectory()).load());
-        DurableRecord record = sign(
-                target, caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory), enrolled, isMember, kept);
+        DurableRecord record =
+                sign(target, caDirectory == null ? issuer.ca() : new CaDirectory(caDirectory), issuer, isMember, kept);
+        try {
+            warnOfValidToken(issuer, target);
+        } catch (IOException e) {
+            console.error("warning: the token with which " + target + " joined may still be valid: " + e.getMessage());
+        }
+        // The node may be renewing its certificate right now.
+        submit(client, caDirectory == null ? extended(record) : record);
+    }
+
+    private void warnOfValidToken(IssuerDirectory issuer, String target) throws IOException {
         Optional<TokenEntry> token =
-                issuer.token(enrolled.map(EnrolledNode::token).orElse(""));
+                issuer.token(issuer.node(target).map(EnrolledNode::token).orElse(""));
         if (token.isPresent()
                 && !token.get().isExpired(Instant.now())
                 && !token.get().isUsedUp(issuer.uses(token.get()))) {
@@ -233,20 +248,25 @@ public final class RevokeCommand implements Runnable {
                             + ", which is still valid for other names; if the machine may have a copy, run 'banyan token delete "
                             + token.get().id() + node.typed() + "'");
         }
-        // The node may be renewing its certificate right now.
-        submit(client, caDirectory == null ? extended(record) : record);
     }
 
     private DurableRecord sign(
-            String target, CaDirectory ca, Optional<EnrolledNode> enrolled, boolean isMember, List<String> kept)
+            String target, CaDirectory ca, IssuerDirectory issuer, boolean isMember, List<String> kept)
             throws IOException {
         ca.read();
         List<X509Certificate> issued = ca.issued().stream()
                 .filter(certificate -> CertificateNames.of(certificate).contains(target))
                 .toList();
-        if (enrolled.isEmpty() && issued.isEmpty() && !isMember && !force) {
-            throw new CommandFailedException(
-                    "no node named " + target + " is known; check the name with 'banyan members', or pass --force");
+        Optional<EnrolledNode> enrolled = Optional.empty();
+        try {
+            enrolled = issuer.node(target);
+            if (enrolled.isEmpty() && issued.isEmpty() && !isMember && !force) {
+                throw new CommandFailedException(
+                        "no node named " + target + " is known; check the name with 'banyan members', or pass --force");
+            }
+        } catch (IOException e) {
+            console.error("warning: the key of " + target + " is unknown, so its certificates are revoked by date: "
+                    + e.getMessage());
         }
         Instant now = Instant.now();
         // A known certificate is covered even if this clock has been set back.
@@ -264,17 +284,21 @@ public final class RevokeCommand implements Runnable {
     private void submit(AdminClient client, DurableRecord record) {
         long startNanos = System.nanoTime();
         String text = RecordCodec.toText(record);
+        RecordFiles own = RecordFiles.in(node.stateDirectory());
         RevocationReport report = client.revoke(text);
-        while (!(report.attempted() && report.unconfirmed().isEmpty())
+        while (!(report.attempted() && report.unconfirmed().isEmpty() && own.holds(record))
                 && System.nanoTime() - startNanos < timeout.toNanos()) {
             Waiting.pause(POLL_INTERVAL);
             report = client.revoke(text);
         }
+        boolean stored = own.holds(record);
         if (json) {
             console.printJson(report);
         } else {
-            console.print("revoked " + report.name() + "; confirmed by this node and "
-                    + Format.count(report.confirmed(), "other", "others"));
+            console.print("revoked " + report.name() + "; confirmed by "
+                    + (stored
+                            ? "this node and " + Format.count(report.confirmed(), "other", "others")
+                            : Format.count(report.confirmed(), "other node", "other nodes")));
             if (!report.unreachable().isEmpty()) {
                 console.print("not confirmed, probably offline: " + shown(report.unreachable())
                         + " (they learn of it when they start)");
@@ -287,7 +311,11 @@ public final class RevokeCommand implements Runnable {
         if (!report.unconfirmed().isEmpty() || !report.attempted()) {
             throw new CommandFailedException("not confirmed within " + Durations.text(timeout) + " by "
                     + shown(report.unconfirmed().isEmpty() ? report.unreachable() : report.unconfirmed())
-                    + "; check that they are reachable, and repeat the command");
+                    + "; check that they are reachable and can write to their disks, and repeat the command");
+        }
+        if (!stored) {
+            throw new CommandFailedException("this node has not stored the revocation in " + own.directory()
+                    + ", so a restart would lose it; check its disk, and repeat the command");
         }
     }
 

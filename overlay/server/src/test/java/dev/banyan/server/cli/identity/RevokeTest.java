@@ -14,10 +14,12 @@ import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TreeSnapshot;
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.records.RecordFiles;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.config.Section;
 import java.net.InetAddress;
@@ -43,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A revoked node runs unchanged, so it ignores its revocation and keeps dialling. */
 class RevokeTest {
@@ -192,6 +195,49 @@ class RevokeTest {
         cluster.member("wiped", "main");
         long before = refusals(alone);
         await().until(() -> refusals(alone) > before);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"tokens/ID.json", "uses/ID.json", "nodes/thief.json"})
+    @Tag("long")
+    void aDamagedFileOfTheIssuerDoesNotBlockARevocation(String name) throws Exception {
+        cluster.init();
+        String token = cluster.token();
+        cluster.join(token, "thief").succeeds();
+        String file = name.replace("ID", JoinToken.parse(token).id());
+        Files.writeString(cluster.directory("issuer").resolve("state/issuer").resolve(file), "{");
+
+        assertThat(cluster.at("issuer", "revoke", "thief").succeeds().err()).contains("warning: ", file);
+
+        assertThat(cluster.at("issuer", "revoke", "--list").out()).contains("thief");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"web", "issuer"})
+    @Tag("long")
+    void aNodeThatCannotStoreARevocationEnforcesItButDoesNotConfirmIt(String full) throws Exception {
+        cluster.init();
+        cluster.join(cluster.token(), "web").succeeds();
+        OverlayNode web = cluster.embed("web");
+        join(web, "main");
+        String ca = cluster.directory("issuer").resolve("state/issuer").toString();
+        Path file = directory.resolve("revocation");
+        TokenCluster.run("revoke", "thief", "--force", "--ca", ca, "--export", file.toString())
+                .succeeds();
+        Path name = RecordFiles.in(directory).write(RecordFiles.read(file)).getFileName();
+        Path obstacle = Files.createDirectories(
+                cluster.directory(full).resolve("state/records/" + name + AtomicFile.TEMPORARY_SUFFIX + "/obstacle"));
+
+        cluster.at("issuer", "revoke", "--import", file.toString(), "--timeout", "2s")
+                .fails(full.equals("web") ? "not confirmed within 2s by web" : "this node has not stored");
+        await().until(() ->
+                !web.trust().tls().orElseThrow().trust().revocationsOf("thief").isEmpty());
+
+        Files.move(obstacle.getParent(), directory.resolve("removed"));
+        assertThat(cluster.at("issuer", "revoke", "--import", file.toString())
+                        .succeeds()
+                        .out())
+                .contains("confirmed by this node and 1 other");
     }
 
     @Test
