@@ -71,7 +71,10 @@ public final class Issuer {
     /** By normalized name. Written under the lock of this object. */
     private final Map<String, EnrolledNode> nodes = new ConcurrentSkipListMap<>();
 
-    /** Reads the registry. */
+    /** Why an entry of the registry could not be read, by normalized name. Written under the lock of this object. */
+    private final Map<String, String> damaged = new ConcurrentSkipListMap<>();
+
+    /** Reads the registry. A damaged entry fails only the requests that depend on it. */
     public Issuer(IssuerDirectory directory, IssuerSettings settings, Host host, InstantSource clock)
             throws IOException {
         this.directory = directory;
@@ -79,7 +82,31 @@ public final class Issuer {
         this.host = host;
         this.clock = clock;
         this.keyId = Certificates.keyId(directory.key().certificate().getPublicKey());
-        directory.nodes().forEach(node -> nodes.put(CertificateNames.normalized(node.name()), node));
+        directory.nodeNames().forEach(this::load);
+        damaged.values().forEach(problem -> LOG.error("the issuer's registry is incomplete: {}", problem));
+    }
+
+    private void load(String name) {
+        try {
+            directory.node(name).ifPresent(node -> nodes.put(CertificateNames.normalized(node.name()), node));
+            damaged.remove(name);
+        } catch (IOException e) {
+            damaged.put(name, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The names whose entry is damaged, and that no operator has revoked. Does not block. */
+    List<String> damagedNames() {
+        return damaged.keySet().stream()
+                .filter(name -> host.trust().revocationsOf(name).stream().allMatch(Revocation::replaced))
+                .toList();
+    }
+
+    private void requireIntact(String name) throws IOException {
+        String problem = damaged.get(CertificateNames.normalized(name));
+        if (problem != null) {
+            throw new IOException(problem);
+        }
     }
 
     /** The enrolled nodes that have not been revoked, by name. Does not block. */
@@ -106,6 +133,8 @@ public final class Issuer {
                     "a request from " + from,
                     () -> denied("the request is malformed; use the same Banyan version as the issuer"));
         }
+        // The operator may have restored or deleted the files.
+        damaged.keySet().forEach(this::load);
         EnrolRequest request = received.request();
         String what = (request.purpose() == EnrolRequest.Purpose.JOIN ? "the enrolment of " : "the renewal of ")
                 + request.name() + " from " + from;
@@ -185,6 +214,7 @@ public final class Issuer {
         }
         EnrolRequest request = received.request();
         String name = request.name();
+        requireIntact(name);
         Instant now = clock.instant();
         JoinRules.Name wanted = new JoinRules.Name(
                 name,
@@ -198,6 +228,12 @@ public final class Issuer {
         JoinRules.Decision decision = JoinRules.decide(token, directory.uses(token), wanted, machine, now);
         if (!(decision instanceof JoinRules.Grant grant)) {
             return ((JoinRules.Refuse) decision).response();
+        }
+        if (!token.isFor(name) && same.filter(this::isActive).isEmpty()) {
+            // Any entry may reserve the name for a sender.
+            for (String other : damaged.keySet()) {
+                requireIntact(other);
+            }
         }
         CertificateAuthority authority = authority(now);
         if (grant.replaces()
@@ -283,6 +319,7 @@ public final class Issuer {
             return denied(
                     "the certificate of " + name + " is not from a CA that the issuer trusts; join again with a token");
         }
+        requireIntact(name);
         Optional<EnrolledNode> known = enrolled(name);
         // The registered key is the next one if the response to a renewal was lost.
         Optional<EnrolledNode> same = known.filter(node -> received.hasKey(node.keyId()));

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.MapperFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.digest.Checksum;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.enrol.Declaration;
 import dev.banyan.overlay.enrol.IssuerLocation;
@@ -19,6 +20,7 @@ import dev.banyan.server.ca.CaDirectory;
 import dev.banyan.server.ca.CertificateAuthority;
 import dev.banyan.tree.config.Names;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -44,6 +46,8 @@ import java.util.regex.Pattern;
  * uses/ID.json                     the number of machines that have joined with a token
  * nodes/NAME.json                  {@link EnrolledNode}
  * </pre>
+ *
+ * <p>A JSON file ends with a {@link Checksum}. Reading a damaged one throws, because its absence may grant what it denied.
  */
 public record IssuerDirectory(Path path) {
     private static final int FORMAT = 1;
@@ -136,9 +140,11 @@ public record IssuerDirectory(Path path) {
      */
     public JoinToken createToken(TokenEntry.Terms terms, Duration lifetime, List<String> addresses, Instant now)
             throws IOException {
-        for (TokenEntry old : tokens()) {
-            if (old.isExpired(now.minus(EXPIRED_KEEP))) {
-                deleteToken(old.id());
+        for (String id : names("tokens")) {
+            if (intactToken(id)
+                    .filter(old -> old.isExpired(now.minus(EXPIRED_KEEP)))
+                    .isPresent()) {
+                deleteToken(id);
             }
         }
         return store(JoinToken.random(at(addresses)), terms, lifetime, now);
@@ -151,11 +157,20 @@ public record IssuerDirectory(Path path) {
         return store(new JoinToken(id, random.secret(), random.issuer()), terms, Duration.ZERO, now);
     }
 
-    /** Whether the token is this issuer's, and has been neither deleted nor replaced. */
-    public boolean hasToken(JoinToken token) throws IOException {
-        return token(token.id())
+    /** Whether the token is this issuer's, and has not been deleted, replaced or damaged. */
+    public boolean hasToken(JoinToken token) {
+        return intactToken(token.id())
                 .filter(entry -> entry.hasSecret(token.secret()))
                 .isPresent();
+    }
+
+    /** A damaged token admits nobody, like a deleted one. */
+    private Optional<TokenEntry> intactToken(String id) {
+        try {
+            return token(id);
+        } catch (IOException e) {
+            return Optional.empty();
+        }
     }
 
     private JoinToken store(JoinToken token, TokenEntry.Terms terms, Duration lifetime, Instant now)
@@ -204,6 +219,11 @@ public record IssuerDirectory(Path path) {
         return all("nodes", EnrolledNode.class);
     }
 
+    /** The normalized names of all enrolled nodes, including those whose file is damaged. */
+    List<String> nodeNames() throws IOException {
+        return names("nodes");
+    }
+
     /** The machine that has or last had a name, which must be a valid node name. */
     public Optional<EnrolledNode> node(String name) throws IOException {
         return read(file("nodes", CertificateNames.normalized(name)), EnrolledNode.class);
@@ -232,24 +252,34 @@ public record IssuerDirectory(Path path) {
     private void write(String kind, String name, Object value) throws IOException {
         ObjectNode fields =
                 Mapper.JSON.createObjectNode().put("format", FORMAT).setAll(Mapper.JSON.<ObjectNode>valueToTree(value));
-        SecretFiles.write(Content.secret(file(kind, name), fields + "\n"));
+        byte[] stored = Checksum.append(fields.toString().getBytes(StandardCharsets.UTF_8));
+        SecretFiles.write(Content.secret(file(kind, name), new String(stored, StandardCharsets.UTF_8)));
     }
 
     private <T> List<T> all(String kind, Class<T> type) throws IOException {
         List<T> all = new ArrayList<>();
-        if (Files.exists(path.resolve(kind))) {
-            try (DirectoryStream<Path> files = Files.newDirectoryStream(path.resolve(kind), "[!.]*" + SUFFIX)) {
-                for (Path file : files) {
-                    read(file, type).ifPresent(all::add);
-                }
-            }
+        for (String name : names(kind)) {
+            read(file(kind, name), type).ifPresent(all::add);
         }
         return all;
     }
 
+    private List<String> names(String kind) throws IOException {
+        List<String> names = new ArrayList<>();
+        if (Files.exists(path.resolve(kind))) {
+            try (DirectoryStream<Path> files = Files.newDirectoryStream(path.resolve(kind), "[!.]*" + SUFFIX)) {
+                for (Path file : files) {
+                    String name = file.getFileName().toString();
+                    names.add(name.substring(0, name.length() - SUFFIX.length()));
+                }
+            }
+        }
+        return names;
+    }
+
     private static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
         try {
-            JsonNode fields = Mapper.JSON.readTree(Files.readAllBytes(file));
+            JsonNode fields = Mapper.JSON.readTree(Checksum.verify(Files.readAllBytes(file)));
             if (fields.path("format").asInt() != FORMAT) {
                 throw new IOException("it does not have format " + FORMAT);
             }

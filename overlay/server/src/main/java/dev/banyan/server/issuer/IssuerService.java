@@ -281,12 +281,14 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
     }
 
     private static List<RevocationSweep.Target> targets(Issuer issuer) {
-        return issuer.activeNodes().stream()
+        Stream<RevocationSweep.Target> intact = issuer.activeNodes().stream()
                 .map(one -> new RevocationSweep.Target(
                         one.name(),
                         Optional.of(one.declaration().linkAddress()).filter(address -> !address.isEmpty()),
-                        false))
-                .toList();
+                        false));
+        Stream<RevocationSweep.Target> damaged =
+                issuer.damagedNames().stream().map(name -> new RevocationSweep.Target(name, Optional.empty(), false));
+        return Stream.concat(damaged, intact).toList();
     }
 
     @Override

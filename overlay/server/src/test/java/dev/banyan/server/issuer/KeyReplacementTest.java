@@ -233,6 +233,55 @@ class KeyReplacementTest {
         assertThat(trust.covering(renewed)).hasSize(1);
     }
 
+    private EnrolResponse joinAs(String name, List<String> allowed) throws IOException {
+        JoinToken fresh = directory.createToken(
+                new TokenEntry.Terms(1, false, allowed, false, List.of()),
+                Duration.ZERO,
+                List.of("127.0.0.1:7360"),
+                now);
+        KeyPair keys = Certificates.newKeys();
+        return handle(
+                EnrolRequest.join(fresh, name, keys.getPublic(), NOTHING).encode(keys.getPrivate(), Optional.empty()));
+    }
+
+    @Test
+    void aDamagedEntryOfAnotherNodeKeepsItsNameAndThoseThatItMayHaveReserved() throws IOException {
+        Path file = Files.writeString(directory.path().resolve("nodes/db.json"), "{");
+        startIssuer();
+
+        assertThat(renew()).isNotEqualTo(first);
+        assertThat(joinAs("named", List.of("named"))).isInstanceOf(EnrolResponse.Granted.class);
+        assertThat(joinAs("DB", List.of("db")).toString()).contains("RETRY");
+        assertThat(joinAs("sender", List.of()).toString()).contains("RETRY");
+
+        Files.delete(file);
+        assertThat(joinAs("sender", List.of())).isInstanceOf(EnrolResponse.Granted.class);
+    }
+
+    @Test
+    void aNodeWithADamagedEntryCannotRenewUntilItIsRestored() throws IOException {
+        renew();
+        Path file = directory.path().resolve("nodes/web.json");
+        byte[] intact = Files.readAllBytes(file);
+        Files.writeString(file, "{");
+        startIssuer();
+
+        assertThat(request(first, Optional.empty()).toString()).contains("RETRY");
+
+        Files.write(file, intact);
+        assertThat(request(first, Optional.empty()).toString()).contains("revoked or replaced");
+        assertThat(request(stored(), Optional.empty())).isInstanceOf(EnrolResponse.Granted.class);
+    }
+
+    @Test
+    void aDamagedTokenAffectsNoOther() throws IOException {
+        Files.writeString(directory.path().resolve("tokens/" + token.id() + ".json"), "{");
+
+        assertThat(joinAs("other", List.of())).isInstanceOf(EnrolResponse.Granted.class);
+        assertThat(join(Optional.empty())).isInstanceOf(EnrolResponse.Refused.class);
+        assertThat(directory.hasToken(token)).isFalse();
+    }
+
     @Test
     void anIssuerThatWasRestoredFromABackupAcceptsALaterKey() throws IOException {
         EnrolledNode backup = directory.node("web").orElseThrow();
