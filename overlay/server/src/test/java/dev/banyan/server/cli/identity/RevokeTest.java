@@ -229,7 +229,7 @@ class RevokeTest {
                 cluster.directory(full).resolve("state/records/" + name + AtomicFile.TEMPORARY_SUFFIX + "/obstacle"));
 
         cluster.at("issuer", "revoke", "--import", file.toString(), "--timeout", "2s")
-                .fails(full.equals("web") ? "not confirmed within 2s by web" : "this node has not stored");
+                .fails(full.equals("web") ? "not confirmed within 2 s by web" : "this node has not stored");
         await().until(() ->
                 !web.trust().tls().orElseThrow().trust().revocationsOf("thief").isEmpty());
 
