@@ -12,6 +12,7 @@ import dev.banyan.overlay.live.core.TopicFilter;
 import io.netty.buffer.ByteBuf;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -23,7 +24,10 @@ final class InterruptionWatch implements SubscriberListener {
 
     private final LiveStreams streams;
     private final AtomicBoolean watching = new AtomicBoolean();
-    private volatile Instant last = Instant.EPOCH;
+
+    /** On the monotonic clock, so that a jump of the wall clock does not hide an interruption. */
+    private volatile OptionalLong lastNanos = OptionalLong.empty();
+
     private volatile boolean lapsed;
 
     InterruptionWatch(LiveStreams streams) {
@@ -38,12 +42,13 @@ final class InterruptionWatch implements SubscriberListener {
             }
             streams.subscribe(TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE, this).grant(Integer.MAX_VALUE);
         }
-        return last;
+        OptionalLong last = lastNanos;
+        return last.isPresent() ? Instant.now().minusNanos(System.nanoTime() - last.getAsLong()) : Instant.EPOCH;
     }
 
     @Override
     public void interrupted() {
-        last = Instant.now();
+        lastNanos = OptionalLong.of(System.nanoTime());
     }
 
     @Override

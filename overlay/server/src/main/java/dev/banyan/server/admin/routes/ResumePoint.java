@@ -109,10 +109,13 @@ final class ResumePoint {
         boolean interrupted = resumedStart(retention).isAfter(start)
                 || run != currentRun
                 || !lastInterruption.isBefore(informed)
+                // The clock has been set back, so the time of the absence is unknown.
+                || informed.isAfter(now)
                 || informed.plus(retention.dividedBy(2)).isBefore(now);
         if (interrupted) {
             run = currentRun;
             opened = now;
+            caughtUp = caughtUp.isAfter(now) ? Instant.EPOCH : caughtUp;
         }
         return interrupted;
     }
@@ -145,7 +148,11 @@ final class ResumePoint {
     /** Call when there is nothing to deliver. */
     void tick(Instant now) {
         Instant began = intervalStart;
-        if (began != null && began.plus(INTERVAL).isBefore(now)) {
+        if (began != null && began.isAfter(now)) {
+            // The clock has been set back.
+            caughtUp = caughtUp.isAfter(now) ? Instant.EPOCH : caughtUp;
+            intervalStart = now;
+        } else if (began != null && began.plus(INTERVAL).isBefore(now)) {
             caughtUp = began;
             intervalStart = now;
         }

@@ -102,6 +102,32 @@ class ResumePointTest {
     }
 
     @Test
+    void aPositionFromAClockThatWasAheadIsAnInterruptionOnce() {
+        Instant ahead = START.plusSeconds(3600);
+        point.ready(ahead);
+        point.tick(ahead.plusSeconds(5));
+
+        assertThat(point.resume(RUN, START.plusSeconds(600), RETENTION, Instant.EPOCH))
+                .isTrue();
+        assertThat(parsed().resume(RUN, START.plusSeconds(601), RETENTION, Instant.EPOCH))
+                .isFalse();
+    }
+
+    @Test
+    void aConnectedSubscriberFollowsAClockThatIsSetBack() {
+        Instant ahead = START.plusSeconds(3600);
+        point.ready(ahead);
+        point.tick(ahead.plusSeconds(5));
+        point.tick(START.plusSeconds(600));
+        point.tick(START.plusSeconds(605));
+
+        assertThat(parsed().resume(RUN, START.plusSeconds(606), RETENTION, Instant.EPOCH))
+                .isFalse();
+        assertThat(parsed().resume(RUN, START.plusSeconds(900), RETENTION, Instant.EPOCH))
+                .isTrue();
+    }
+
+    @Test
     void anIdleSubscriberStaysCurrentButOneWithABacklogDoesNot() {
         point.ready(START);
         IntStream.rangeClosed(1, 600).forEach(i -> deliver(publisher(1), i, START, START.plusSeconds(i)));
