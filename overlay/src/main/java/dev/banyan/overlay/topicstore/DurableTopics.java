@@ -59,9 +59,8 @@ public final class DurableTopics {
      */
     public DurableTopics(Wiring wiring) {
         long joinedNanos = wiring.nanoClock().getAsLong();
-        long joinedMillis = System.currentTimeMillis();
         this.wiring = wiring;
-        this.service = new Lazy<>(() -> new StoreService(wiring, joinedNanos, joinedMillis));
+        this.service = new Lazy<>(() -> new StoreService(wiring, joinedNanos));
         if (!wiring.settings().patterns().isEmpty()
                 || wiring.directory().filter(Files::exists).isPresent()) {
             service.start();

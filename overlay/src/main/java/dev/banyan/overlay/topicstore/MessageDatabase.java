@@ -265,7 +265,7 @@ final class MessageDatabase implements AutoCloseable {
         long alive = counter("alive");
         return counter("outages")
                 + (alive > 0
-                                && nowMillis - alive
+                                && Math.abs(nowMillis - alive)
                                         > Math.max(
                                                 2 * HEARTBEAT_MILLIS,
                                                 settings.outageMax().toMillis())
@@ -273,7 +273,7 @@ final class MessageDatabase implements AutoCloseable {
                         : 0);
     }
 
-    /** Records that the store is running. A long time without a successful call counts as an outage. */
+    /** Records that the store is running. A long time without a successful call counts as an outage, and so does a jump of the clock, which can hide one. */
     void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
         if (interrupted || Math.abs(nowMillis - counter("alive")) >= HEARTBEAT_MILLIS) {
             sql.transaction(() -> {

@@ -40,10 +40,10 @@ final class StoreCatalog {
     /** This node's store comes first, because it is the cheapest to read. */
     private volatile List<KnownStore> stores = List.of();
 
-    StoreCatalog(StoreHost host, Executor disk, long startedMillis) {
+    StoreCatalog(StoreHost host, Executor disk, long startedNanos) {
         this.host = host;
         this.disk = disk;
-        this.startedNanos = nanosAt(startedMillis);
+        this.startedNanos = startedNanos;
         host.directory()
                 .map(directory -> directory.resolve(FILE))
                 .filter(Files::exists)

@@ -57,7 +57,7 @@ final class StoreService {
      *
      * @throws OverlayException if the store cannot be opened
      */
-    StoreService(DurableTopics.Wiring wiring, long joinedNanos, long joinedMillis) {
+    StoreService(DurableTopics.Wiring wiring, long joinedNanos) {
         Executor serial = new SerialExecutor(ListenerThreads.POOL);
         Executor files = new SerialExecutor(ListenerThreads.POOL);
         DurableSettings settings = wiring.settings();
@@ -72,7 +72,7 @@ final class StoreService {
                 System::currentTimeMillis);
 
         this.table = wiring.tables().reserved(DurableTopics.TABLE, TopicCodec.cbor(KnownStore.class));
-        this.catalog = new StoreCatalog(host, files, joinedMillis);
+        this.catalog = new StoreCatalog(host, files, joinedNanos);
         this.names = new DurableNames(host, files);
         this.store = settings.patterns().isEmpty() ? null : open(host);
         String address = TopicFilter.INTERNAL_PREFIX

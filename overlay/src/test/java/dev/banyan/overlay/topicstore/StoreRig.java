@@ -49,7 +49,7 @@ final class StoreRig implements AutoCloseable {
                 () -> millis + wallOffsetMillis);
         context = new StoreContext(
                 host,
-                new StoreCatalog(host, unsaved -> {}, host.millis()),
+                new StoreCatalog(host, unsaved -> {}, host.nanos()),
                 (store, request, response) -> stores.get(store.node()).serve(request, answer -> {
                     assertThat(answer.answers(request)).isTrue();
                     response.accept(answer);

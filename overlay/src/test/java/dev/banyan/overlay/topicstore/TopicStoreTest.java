@@ -258,7 +258,7 @@ class TopicStoreTest {
         Files.writeString(directory.resolve("stores.json"), """
     {"version":1,"stores":[{"node":"c","id":7,"address":"x","patterns":["orders.>"],
     "maxAgeMillis":60000,"offlineSinceMillis":0}]}""");
-        StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run, rig.context.host.millis());
+        StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run, rig.context.host.nanos());
         assertThat(catalog.of("orders.eu")).map(KnownStore::online).containsExactly(false);
 
         rig.pass(Duration.ofMinutes(1));
@@ -270,9 +270,23 @@ class TopicStoreTest {
         rig.online("a");
         Files.write(directory.resolve("stores.json"), rig.context.catalog.export(Integer.MAX_VALUE));
         rig.pass(StoreRig.STORE_WAIT);
-        StoreCatalog restarted = new StoreCatalog(rig.context.host, Runnable::run, rig.context.host.millis());
+        StoreCatalog restarted = new StoreCatalog(rig.context.host, Runnable::run, rig.context.host.nanos());
 
         assertThat(restarted.all()).hasSize(2).allMatch(restarted::isAwaited);
+    }
+
+    @Test
+    void anOutageIsCountedAlthoughTheLastHeartbeatIsFromAClockThatWasAhead() throws Exception {
+        MessageDatabase database = rig.databases.get("a");
+        StoreMessage.ListStreams request = new StoreMessage.ListStreams(List.of("orders.eu"), 0, 0, Set.of(), false);
+        long now = rig.context.host.millis();
+        long ahead = now + Duration.ofHours(1).toMillis();
+        database.heartbeat(ahead, false);
+        long before = database.list(request, 1, ahead).epoch().outages();
+
+        long restarted = now + StoreRig.OUTAGE_MAX.multipliedBy(2).toMillis();
+
+        assertThat(database.list(request, 2, restarted).epoch().outages()).isEqualTo(before + 1);
     }
 
     @Test
