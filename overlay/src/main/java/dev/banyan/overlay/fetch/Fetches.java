@@ -566,13 +566,23 @@ public final class Fetches implements FetchHandler {
 
         @Override
         public void forget(FetchEffect.Forget effect) {
-            IncomingCopy copy = require(effect.key()).copy;
+            PendingFetch pending = require(effect.key());
             pendingByName.remove(StoredName.of(effect.key()));
-            if (copy.isComplete()) {
-                copy.settle();
+            if (pending.copy.isComplete()) {
+                pending.copy.settle();
                 lookups.invalidate(effect.key());
             }
-            store().space().release(effect.key());
+            if (!pending.room.isDone()) {
+                var unused =
+                        pending.room.whenComplete((done, failure) -> group.later(() -> releaseIfUnused(effect.key())));
+            }
+            releaseIfUnused(effect.key());
+        }
+
+        private void releaseIfUnused(String key) {
+            if (find(key) == null) {
+                store().space().release(key);
+            }
         }
 
         @Override

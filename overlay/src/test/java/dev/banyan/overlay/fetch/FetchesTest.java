@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.bulk.ContentSink;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
+import dev.banyan.overlay.bulk.coordinator.TransferEndCause;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
@@ -18,6 +19,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.cache.CacheSpace;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.transfers.FakeGroup;
@@ -132,6 +134,26 @@ class FetchesTest {
         try (InputStream in = request.toCompletableFuture().get(10, TimeUnit.SECONDS).stream(0)) {
             return in.readAllBytes();
         }
+    }
+
+    @Test
+    void aTransferThatEndsBeforeItsRoomIsReservedLeavesTheRoomFree() {
+        CacheSpace space = resources.store().orElseThrow().space();
+        // The reservation waits for this monitor.
+        synchronized (space) {
+            fetches.started(HEADER, transferClosed);
+            fetches.ended(
+                    HEADER,
+                    new CoordinatorEffect.End(
+                            HEADER.id(), "wrong", false, Optional.of(TransferEndCause.WRONG_CONTENT)));
+            closeTransfer();
+        }
+        await().until(this::hasLabel);
+
+        await().until(() -> {
+            group.runTasks();
+            return space.reserve("all", 1 << 20, path -> false, key -> {}).isEmpty();
+        });
     }
 
     @Test
