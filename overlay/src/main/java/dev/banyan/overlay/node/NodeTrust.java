@@ -404,8 +404,17 @@ public final class NodeTrust {
             if (cutsTree || paths().anyMatch(group -> isMember(revocation, group) && group.isSentinel())) {
                 sweepOf(record).advance(targets(revocation), visits::visit);
             }
+            confirmIfUndialable();
+        }
+
+        @Override
+        public void savedAfterFailure() {
+            confirmIfUndialable();
+        }
+
+        /** No node can dial this one for its confirmation, so it visits others. */
+        private void confirmIfUndialable() {
             if (wiring.linkAddress().isEmpty()) {
-                // No node can dial this one for its confirmation.
                 var unused = visitAnchors().thenAccept(responded -> {
                     if (!responded) {
                         paths().flatMap(RevocationPaths::peers)

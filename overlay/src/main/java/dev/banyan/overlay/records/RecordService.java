@@ -60,6 +60,9 @@ public final class RecordService implements SideChannel {
          */
         void revoked(DurableRecord record, Revocation revocation, boolean cutsTree);
 
+        /** Records whose write had failed are on disk now, so this node can confirm them. */
+        void savedAfterFailure();
+
         /** A peer, whose name its link has verified, has stored and applied the records that match. */
         void held(String peer, Predicate<RecordStamp> which);
     }
@@ -282,6 +285,9 @@ public final class RecordService implements SideChannel {
                     .execute(() -> {
                         retryScheduled = false;
                         disk.flush();
+                        if (!disk.hasUnsaved()) {
+                            Optional.ofNullable(listener).ifPresent(Listener::savedAfterFailure);
+                        }
                     });
         }
     }

@@ -286,8 +286,9 @@ public final class IssuerService implements EnrolmentPort, AutoCloseable {
                         one.name(),
                         Optional.of(one.declaration().linkAddress()).filter(address -> !address.isEmpty()),
                         false));
+        // Without its address, nothing shows that such a node is offline.
         Stream<RevocationSweep.Target> damaged =
-                issuer.damagedNames().stream().map(name -> new RevocationSweep.Target(name, Optional.empty(), false));
+                issuer.damagedNames().stream().map(name -> new RevocationSweep.Target(name, Optional.empty(), true));
         return Stream.concat(damaged, intact).toList();
     }
 

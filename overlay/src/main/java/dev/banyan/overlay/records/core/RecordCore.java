@@ -70,6 +70,7 @@ public final class RecordCore {
         String sentDigest;
 
         int rejectedCount;
+        boolean sentAlteredDigest;
         boolean compared;
         boolean owesLastOffer;
         boolean hasOfferedAll;
@@ -185,9 +186,10 @@ public final class RecordCore {
     private void summarize(int link, Peer peer) {
         if (peer.sentDigest == null) {
             // The table's digest would confirm all its records.
-            peer.sentDigest = actions.unsaved().isEmpty()
-                    ? table.digest()
-                    : Sha256.hex(("unsaved " + table.digest()).getBytes(StandardCharsets.US_ASCII));
+            peer.sentAlteredDigest = !actions.unsaved().isEmpty();
+            peer.sentDigest = peer.sentAlteredDigest
+                    ? Sha256.hex(("unsaved " + table.digest()).getBytes(StandardCharsets.US_ASCII))
+                    : table.digest();
             actions.send(link, new RecordMessage.Summary(peer.sentDigest));
         }
     }
@@ -199,7 +201,7 @@ public final class RecordCore {
         peer.compared = true;
         summarize(link, peer);
         // Both ends compare the same two digests. Later changes are already marked as dirty.
-        if (digest.equals(peer.sentDigest)) {
+        if (digest.equals(peer.sentDigest) && !peer.sentAlteredDigest) {
             peer.hasOfferedAll = true;
             actions.held(link, stamp -> digest.equals(table.digest()) && holds(stamp));
         } else {

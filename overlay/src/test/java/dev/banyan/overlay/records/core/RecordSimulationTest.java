@@ -204,6 +204,25 @@ class RecordSimulationTest {
     }
 
     @Test
+    void twoPeersThatBothFailedToStoreARecordConfirmItOnceTheyHave() {
+        Network network = new Network(1, 2);
+        DurableRecord watched = record(AUTHORITY, "a", 1, "x");
+        AtomicBoolean confirmed = new AtomicBoolean();
+        network.nodes.get(0).onHeld = which -> confirmed.compareAndSet(false, which.test(watched.stamp()));
+        for (Node node : network.nodes) {
+            node.full = true;
+            node.core.write(watched);
+        }
+        network.connect(network.nodes.get(0), network.nodes.get(1));
+        network.run(50);
+
+        network.nodes.forEach(node -> node.unwritten.clear());
+        network.run(1_000);
+
+        assertThat(confirmed).isTrue();
+    }
+
+    @Test
     void anHonestAuthorIsToldWhenItsQuotaIsExhausted() {
         RecordCore core = new Network(0, 1).any().core;
         for (int i = 0; i < RecordTable.QUOTA; i++) {
