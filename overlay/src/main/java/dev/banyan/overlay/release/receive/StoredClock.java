@@ -4,6 +4,7 @@ import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.ClockMark;
 import dev.banyan.overlay.release.core.ReleaseClock;
 import dev.banyan.overlay.release.store.JsonFile;
+import dev.banyan.overlay.warning.WarningBackoff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ public final class StoredClock {
     private final InstantSource wall;
     private final long resumeMillis;
     private final AtomicLong highestMillis = new AtomicLong();
+    private final WarningBackoff warnings = new WarningBackoff();
     private volatile ClockMark stored;
 
     /**
@@ -103,10 +105,12 @@ public final class StoredClock {
             JsonFile.write(in.resolve(NAME), new Content(FORMAT, mark.millis(), mark.wallMillis()));
             stored = mark;
         } catch (IOException e) {
-            LOG.warn(
-                    "cannot record the clock reading in {}, so a send after a restart may lose to an earlier one: {}",
-                    in,
-                    e.toString());
+            if (warnings.takeDue(System.nanoTime())) {
+                LOG.warn(
+                        "cannot record the clock reading in {}, so a send after a restart may lose to an earlier one: {}",
+                        in,
+                        e.toString());
+            }
         }
     }
 }
