@@ -35,12 +35,21 @@ final class Rollouts {
     /** Records the result of a command, and drives it if necessary. */
     void start(DeploymentKey key, Generation generation) {
         Run run = new Run(key, generation, new Driver());
+        Run previous = runs.get(key);
         if (generation.phase().isWatched()) {
             // Before the record is written, so that no survey finds the rollout without a driver.
             runs.put(key, run);
             context.thread().execute(() -> poll(run));
         }
-        write(key, generation);
+        try {
+            write(key, generation);
+        } catch (RuntimeException e) {
+            // The command has failed, so the rollout that it would have superseded continues.
+            if (previous != null) {
+                runs.replace(key, run, previous);
+            }
+            throw e;
+        }
     }
 
     private void write(DeploymentKey key, Generation generation) {
