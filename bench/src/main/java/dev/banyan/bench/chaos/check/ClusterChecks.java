@@ -4,6 +4,7 @@ import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Observation.HookRan;
 import dev.banyan.bench.chaos.history.Observation.Read;
 import dev.banyan.bench.chaos.history.Observation.View;
 import dev.banyan.bench.chaos.history.Operation;
@@ -121,7 +122,7 @@ final class ClusterChecks {
                 reached.retainAll(write.confirmed());
                 reached.add(event.node());
             } else if (operation instanceof Deployed deployed) {
-                reached.retainAll(deployed.current());
+                reached.removeIf(node -> !deployed.current().contains(node) && !hasRunHook(node, deployed));
             }
             findings.always(
                     Promise.L1,
@@ -129,5 +130,15 @@ final class ClusterChecks {
                     () -> "the workload " + operation.feature() + " does not work on all members after the faults",
                     event);
         }
+    }
+
+    /** A report lists a member as offline if it responded late to the last survey. */
+    private boolean hasRunHook(String node, Deployed deployed) {
+        return history.last(
+                        HookRan.class,
+                        hook -> hook.node().equals(node)
+                                && hook.fact().name().equals(deployed.name())
+                                && hook.fact().version() == deployed.version())
+                .isPresent();
     }
 }

@@ -103,6 +103,7 @@ final class Corruption {
         for (Map.Entry<Path, BasicFileAttributes> file :
                 StoredFiles.below(node.directory()).entrySet()) {
             if (file.getValue().size() >= FILE_BYTES_MIN
+                    && !isBeingReceived(node, file.getKey())
                     && !file.getKey().startsWith(node.directory().resolve("state/topics"))) {
                 candidates.add(new Candidate(file.getKey(), file.getValue(), changedMillis(file.getKey())));
             }
@@ -118,6 +119,11 @@ final class Corruption {
             count += flip(node, candidate.file(), candidate.attributes()) ? 1 : 0;
         }
         return count;
+    }
+
+    /** Partial copies are hidden. A stalled transfer keeps them open, but a node that starts verifies them. */
+    private static boolean isBeingReceived(Node node, Path file) {
+        return node.pid().isPresent() && ("/" + node.directory().relativize(file)).contains("/.");
     }
 
     /** The inode's change time, because received files keep the modification time of their source, and images have a fixed one. */

@@ -396,6 +396,17 @@ class CheckerTest {
     }
 
     @Test
+    void theLastDeploymentMustReachAllMembersEvenIfOneMissedTheLastSurvey() {
+        heal();
+        add("a", new Operation.Deployed("shop", 1, "all", NODES, false, Result.SUCCESS, List.of("a")));
+        activate("a", 1);
+        assertThat(violated()).contains(Promise.L1);
+
+        activate("b", 1);
+        assertThat(violated()).doesNotContain(Promise.L1);
+    }
+
+    @Test
     void aWorkloadWithoutProgressFailsTheRun() {
         features.add(Feature.STATE);
         add("a", new Operation.Put(1, LOST));
