@@ -13,12 +13,16 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 /** Sends queries to all members. */
 final class QueryClient implements Workload {
     private static final String QUESTIONS = "/v1/questions/echo";
     /** Long enough for a query to be retried. */
     private static final int WITHIN_MILLIS = 5_000;
+
+    private static final long RECOUNT_MILLIS = 500;
 
     private final Clients clients;
     private long questions;
@@ -64,6 +68,9 @@ final class QueryClient implements Workload {
         String question = "q" + ++questions;
         int before = memberCount(node);
         long start = clients.recorder().now();
+        // A member can depart just before the query, and return while it waits for another one.
+        CompletableFuture<Integer> during = CompletableFuture.supplyAsync(
+                () -> memberCount(node), CompletableFuture.delayedExecutor(RECOUNT_MILLIS, TimeUnit.MILLISECONDS));
         Reply reply = node.admin()
                 .post(QUESTIONS, Map.<String, Object>of("question", question, "withinMillis", WITHIN_MILLIS));
         JsonNode report = reply.json();
@@ -75,7 +82,9 @@ final class QueryClient implements Workload {
         Set<String> others = new TreeSet<>();
         report.path("without").forEach(member -> others.add(member.asText()));
         report.path("silent").forEach(member -> others.add(member.asText()));
-        int members = Math.min(before, memberCount(node));
+        int after = memberCount(node);
+        during.complete(after);
+        int members = Math.min(Math.min(before, during.join()), after);
         clients.recorder()
                 .add(start, node.name(), new Operation.Asked(question, reply.result(), answers, others, members));
     }
