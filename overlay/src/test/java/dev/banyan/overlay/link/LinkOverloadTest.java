@@ -13,8 +13,7 @@ import dev.banyan.overlay.link.handshake.HandshakeCodec;
 import dev.banyan.overlay.link.handshake.Hello;
 import dev.banyan.tree.protocol.WireVersions;
 import io.netty.channel.EventLoop;
-import java.io.FileInputStream;
-import java.io.FileNotFoundException;
+import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -83,10 +82,6 @@ class LinkOverloadTest {
     @EnabledOnOs(OS.LINUX)
     void aDialFailsOnItsEventLoopIfNoSocketCanBeCreated() throws Exception {
         Process process = new ProcessBuilder(
-                        "sh",
-                        "-c",
-                        "ulimit -n 512 && exec \"$@\"",
-                        "sh",
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-XX:TieredStopAtLevel=1",
                         "-cp",
@@ -94,12 +89,31 @@ class LinkOverloadTest {
                         DialWithoutDescriptors.class.getName())
                 .redirectErrorStream(true)
                 .start();
+        try (BufferedReader output = process.inputReader(StandardCharsets.UTF_8)) {
+            assertThat(nextDial(output)).startsWith(LinkReason.CONNECTION_REFUSED.toString());
+            // Opening files up to the limit would not do, because the JVM's threads close descriptors at any time.
+            Process limit = new ProcessBuilder("prlimit", "--pid", String.valueOf(process.pid()), "--nofile=3").start();
+            assertThat(limit.waitFor()).isZero();
+            process.getOutputStream().close();
 
-        assertThat(new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8))
-                .contains(LinkReason.CONNECT_FAILED + " on the loop: cannot connect to b#1");
+            assertThat(nextDial(output)).startsWith(LinkReason.CONNECT_FAILED + " on the loop: cannot connect to b#1");
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
-    /** Runs in a process of its own, whose file descriptors it exhausts. */
+    private static String nextDial(BufferedReader output) throws IOException {
+        StringBuilder other = new StringBuilder();
+        for (String line = output.readLine(); line != null; line = output.readLine()) {
+            if (line.contains(" the loop: ")) {
+                return line;
+            }
+            other.append(line).append('\n');
+        }
+        throw new AssertionError("the process has ended: " + other);
+    }
+
+    /** Runs in a process of its own, and dials again when its input ends. By then it can open no descriptor. */
     static final class DialWithoutDescriptors {
         private DialWithoutDescriptors() {}
 
@@ -110,18 +124,8 @@ class LinkOverloadTest {
                 InetSocketAddress address = (InetSocketAddress) notListening.getLocalSocketAddress();
                 // Loads the classes, which needs descriptors too.
                 System.out.println(dial(node, address));
-                List<FileInputStream> files = new ArrayList<>();
-                try {
-                    while (true) {
-                        files.add(new FileInputStream("/dev/null"));
-                    }
-                } catch (FileNotFoundException exhausted) {
-                    System.out.println(dial(node, address));
-                } finally {
-                    for (FileInputStream file : files) {
-                        file.close();
-                    }
-                }
+                var unused = System.in.read();
+                System.out.println(dial(node, address));
             }
         }
 
@@ -132,7 +136,7 @@ class LinkOverloadTest {
                 @Override
                 public void closed(LinkEnd end) {
                     String text = end.reason() + (loop.inEventLoop() ? " on" : " off") + " the loop: " + end.cause();
-                    // The descriptor is free by the loop's next task.
+                    // The classes that close the channel are loaded by the loop's next task.
                     loop.execute(() -> result.complete(text));
                 }
             };
