@@ -106,8 +106,12 @@ public record Report(State state, String token, String version, String detail, L
     /** This report as a reader sees it that knows another token. */
     Report relativeTo(String expected) {
         // A member that is no target has a token if a rollback that it does not know yet could apply to it.
-        return (!state.follows() && token.isEmpty()) || token.equals(expected)
-                ? this
-                : new Report(State.BEHIND, token, version, "", List.of(), flags);
+        if ((!state.follows() && token.isEmpty()) || token.equals(expected)) {
+            return this;
+        }
+        // A stall in another generation would fail the member before it has heard of this one.
+        Set<Flag> lasting = new TreeSet<>(flags);
+        lasting.remove(Flag.STALLED);
+        return new Report(State.BEHIND, token, version, "", List.of(), lasting);
     }
 }
