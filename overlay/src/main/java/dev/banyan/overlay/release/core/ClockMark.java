@@ -1,7 +1,7 @@
 package dev.banyan.overlay.release.core;
 
 /**
- * What a node stores of its {@link ReleaseClock}. Most readings need no mark, because the wall clock has passed them after a restart. A mark is
+ * The persisted high-water mark of a {@link ReleaseClock}. Most readings need no mark, because the wall clock has passed them after a restart. A mark is
  * due for a reading that is ahead of the wall clock, and once a minute in case the wall clock is set back.
  *
  * <p>One case is not covered: a wall clock that is set back by less than a minute, to a time after the mark was made.
