@@ -195,8 +195,6 @@ public final class FileSender implements ReleaseSender {
                         .orElse(header),
                 wiring);
         version.signature().ifPresent(signed -> transfer.presigned(signed.signature()));
-        // Nobody else takes it, so it must not occupy a place among the transfers that are on offer.
-        transfer.completion().thenRun(() -> transfer.cancel("finished"));
         patches.supplying(transfer.header(), version.content(), name);
         return begin(
                 new GroupTransfers.Sending(version.content(), transfer),

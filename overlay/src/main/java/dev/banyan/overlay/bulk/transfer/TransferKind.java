@@ -249,7 +249,7 @@ public sealed interface TransferKind {
         }
     }
 
-    /** A version of a directory for a member that needs it for a rollback. The member stores it without making it current. */
+    /** A version of a directory for a member that needs it for a deployment or a rollback. The member stores it without making it current. */
     record Supply(DirectoryHeader directory) implements Directory {
         @Override
         public <R> R acceptDirectory(DirectoryVisitor<R> visitor) {
@@ -259,6 +259,12 @@ public sealed interface TransferKind {
         @Override
         public boolean isRequestedCopy() {
             return true;
+        }
+
+        /** No late member accepts it. If its source has failed, the recipients can use another holder only after it has ended. */
+        @Override
+        public Duration offerTime(Duration keep) {
+            return Duration.ZERO;
         }
     }
 

@@ -63,6 +63,24 @@ class ReleaseOffersTest extends OneDirectory {
     }
 
     @Test
+    void aSupplyWhoseSourceHasFailedEndsWithoutAnOffer() {
+        TransferHeader release = release(BUILD, "app", 1, CHILD.name());
+        TransferHeader header = release.as(
+                "app",
+                new TransferKind.Supply(TransferKind.Directory.of(release).directory()));
+        TransferMessage end = new TransferMessage.Ended(header.id(), "the source is no longer in the group", true);
+        neighbours();
+        membersAttached(members(SELF, BUILD, CHILD));
+        from(CHILD, announce(header, true));
+        detached(BUILD, TreeEvent.Departure.GONE);
+
+        after(4_000);
+        assertThat(sentTo(CHILD)).doesNotContain(end);
+        after(1_000);
+        assertThat(sentTo(CHILD)).contains(end);
+    }
+
+    @Test
     void theRootWithdrawsTheOfferOfASenderThatLeftWhenANewerOneComes() {
         TransferHeader header = release(BUILD, "app", 1);
         neighbours();

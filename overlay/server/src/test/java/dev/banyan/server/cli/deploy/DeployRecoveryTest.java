@@ -3,6 +3,7 @@ package dev.banyan.server.cli.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.Group;
 import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
@@ -13,6 +14,7 @@ import java.nio.file.StandardOpenOption;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -114,6 +116,33 @@ class DeployRecoveryTest {
         WEB.forEach(member -> assertThat(cluster.hookRuns(member, "shop")).containsExactly("1", "2"));
         assertThat(cluster.hookRuns("web-5", "shop")).containsExactly("2");
         assertThat(cluster.received("web-5", "shop/logs/README")).hasContent("logs");
+    }
+
+    @Test
+    void anotherHolderTakesOverFromOneThatCrashesWhileItSuppliesTheVersion() throws IOException {
+        try (DeployCluster cluster = new DeployCluster(root)) {
+            // The root neither has nor needs the version, and would offer a send for 10 minutes.
+            cluster.nodes.stop(DeployCluster.ISSUER);
+            cluster.nodes.start(DeployCluster.ISSUER, "banyan.tree.root-preference=50", "banyan.bulk.orphan-keep=1s");
+            cluster.addDeployer();
+            cluster.add("web-1", "banyan.bulk.source-limit=100kbit");
+            cluster.awaitMembers("ci", 3);
+            Path build = cluster.build("shop", "1");
+            byte[] data = new byte[4 << 20];
+            new Random(1).nextBytes(data);
+            Files.write(build.resolve("data"), data);
+            cluster.deployAt("ci", build).succeeds();
+            cluster.nodes.stop("ci");
+
+            Group recipient = cluster.add("web-2");
+            await().until(() -> recipient.transfers().stream()
+                    .anyMatch(transfer -> transfer.source().equals("web-1")));
+            cluster.nodes.stop("web-1");
+            cluster.nodes.start("ci");
+
+            awaitHookRuns(cluster, "web-2", "1");
+            assertThat(cluster.received("web-2", "shop/data")).hasBinaryContent(data);
+        }
     }
 
     @Test
