@@ -22,7 +22,12 @@ final class Staging {
     }
 
     void clear() {
-        copies.clear();
+        retain(List.of());
+    }
+
+    /** A download continues when its version is no longer needed, and a later generation may need that version again. */
+    private void retain(List<Content> needed) {
+        copies.entrySet().removeIf(copy -> !copy.getValue().receiving && !needed.contains(copy.getKey()));
     }
 
     /** Starts the inspections and requests that are due, and returns when the next request is. */
@@ -32,7 +37,7 @@ final class Staging {
             copies.replaceAll((content, copy) -> copy.reset(nowNanos));
         }
         List<Content> needed = goal.needed().toList();
-        copies.keySet().retainAll(needed);
+        retain(needed);
         long wakeNanos = TreeProtocol.NEVER;
         for (Content content : needed) {
             Copy copy = copies.computeIfAbsent(content, key -> new Copy(nowNanos));

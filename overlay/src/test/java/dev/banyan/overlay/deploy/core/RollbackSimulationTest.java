@@ -22,6 +22,25 @@ class RollbackSimulationTest extends FleetScenario {
     }
 
     @Test
+    void aDownloadThatOutlastsItsGenerationCountsWhenTheVersionIsNeededAgain() {
+        deploy("good1", LIVE);
+        start("good2", LIVE, Fleet.batches(1));
+        await(() -> need(first, "good2") == SupplyPlan.Need.RECEIVING);
+        start("good3", LIVE, Fleet.batches(1));
+        await(() -> need(first, "good2") == SupplyPlan.Need.NONE);
+        start("good2", LIVE, Fleet.batches(1));
+        await(() -> need(first, "good2") != SupplyPlan.Need.NONE);
+
+        assertThat(need(first, "good2")).isEqualTo(SupplyPlan.Need.RECEIVING);
+        await(Progress.Phase.COMPLETE);
+        assertThat(running()).containsOnly("good2");
+    }
+
+    private static SupplyPlan.Need need(SimulatedMember server, String version) {
+        return server.follower.demand(server.now(), version).need();
+    }
+
+    @Test
     void endsAHangingHookAfterItsGracePeriod() {
         deploy("good1", LIVE);
         start("hang", LIVE, Fleet.batches(1));
