@@ -3,6 +3,7 @@ package dev.banyan.bench.chaos.check;
 import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident.Corrupted;
 import dev.banyan.bench.chaos.history.Observation.HookRan;
 import dev.banyan.bench.chaos.history.Observation.Read;
 import dev.banyan.bench.chaos.history.Observation.Rollout;
@@ -163,12 +164,29 @@ final class DeploymentChecks {
         Optional<Event<Read>> read = reads(name, member).reduce((a, b) -> b);
         boolean truthful = !target.state().equals("CURRENT")
                 || (read.isPresent() && read.get().fact().copy().version() == version(target.versionId()));
+        boolean unsettled = UNSETTLED.contains(target.state())
+                || (target.state().equals("WAITING") && hasIntactPeer(view.fact(), member));
         findings.eventually(
                 Promise.D3,
-                !history.nodes().contains(member) || (truthful && !UNSETTLED.contains(target.state())),
+                !history.nodes().contains(member) || (truthful && !unsettled),
                 () -> member + " has not reached the desired version of " + name + "; its state is " + target,
                 view,
                 read.isPresent() ? read.get() : view);
+    }
+
+    /** Whether a member that was a target of the same deployments is current, and none of its versions was corrupted. */
+    private boolean hasIntactPeer(Rollout view, String member) {
+        return view.members().entrySet().stream()
+                .filter(peer -> peer.getValue().state().equals("CURRENT"))
+                .map(Map.Entry::getKey)
+                .filter(peer -> deployments.values().stream()
+                        .map(deploy -> deploy.fact().targets())
+                        .allMatch(targets -> targets.contains(peer) == targets.contains(member)))
+                .anyMatch(peer -> history.last(
+                                Corrupted.class,
+                                damage -> damage.node().equals(peer)
+                                        && damage.fact().path().contains(view.name()))
+                        .isEmpty());
     }
 
     /** Reports abbreviate the IDs that hooks get in full. */

@@ -304,6 +304,20 @@ class CheckerTest {
     }
 
     @Test
+    void aMemberMayWaitForAVersionOnlyIfTheCopiesOfItsPeersWereCorrupted() {
+        add("a", new Operation.Deployed("shop", 1, "", NODES, false, Result.SUCCESS, List.of("a")));
+        activate("a", 1);
+        heal();
+        Map<String, Observation.Target> members = Map.of(
+                "a", new Observation.Target("CURRENT", "id1", ""), "b", new Observation.Target("WAITING", "", ""));
+        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members));
+        assertThat(violated()).containsExactly(Promise.D3);
+
+        add("a", new Incident.Corrupted("received/shop.versions/1/files/data", "inode"));
+        assertThat(violated()).isEmpty();
+    }
+
+    @Test
     void aDeploymentThatAllNodesHaveLostIsAViolation() {
         deploy(1, "b");
         activate("b", 1);
