@@ -71,7 +71,12 @@ public final class ChaosBench {
             PartProcess run = parts.startUntuned(
                     "run",
                     ChaosPart.class,
-                    List.of(PartFleet.COMPILE_QUICKLY, "-XX:+UseSerialGC", "-Xmx2g", AdminClient.JVM_OPTION),
+                    List.of(
+                            PartFleet.COMPILE_QUICKLY,
+                            "-XX:+UseSerialGC",
+                            "-Xmx2g",
+                            AdminClient.HOST_OPTION,
+                            AdminClient.KEEP_ALIVE_OPTION),
                     facilities.runner());
             directory.usedBy(List.of(run.pid()));
             run.await(

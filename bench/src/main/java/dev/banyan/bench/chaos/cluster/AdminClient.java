@@ -21,7 +21,13 @@ import java.util.concurrent.TimeoutException;
 /** The HTTP interfaces of one node, used with the JDK's client as an application would. Thread-safe. */
 public final class AdminClient {
     /** The JVM option that lets a request name {@code localhost}, as one on the node's own host does. */
-    public static final String JVM_OPTION = "-Djdk.httpclient.allowRestrictedHeaders=host";
+    public static final String HOST_OPTION = "-Djdk.httpclient.allowRestrictedHeaders=host";
+
+    /**
+     * The JVM option that retires idle connections before a node closes them, after 12 s. A POST that coincides with
+     * the close would fail without reaching the node. In seconds; the JDK can exceed it by 3 s.
+     */
+    public static final String KEEP_ALIVE_OPTION = "-Djdk.httpclient.keepalive.timeout=5";
 
     /** Longer than the node's own timeouts for acknowledgements. */
     public static final Duration TIMEOUT = Duration.ofSeconds(40);
