@@ -80,9 +80,12 @@ final class Upstreams {
         }
     }
 
-    /** A peer sent corrupt data: as {@link #lost}, but for good. */
+    /**
+     * A peer sent corrupt data: as {@link #lost}, but permanently. The source has no backup, so it is dialled again until the chunk arrives intact
+     * or this node's transfer fails.
+     */
     void avoid(TransferRecord transfer, NodeId peer, long nowNanos) {
-        if (transfer.avoidedUpstreams.add(peer)) {
+        if (!peer.equals(transfer.header.source()) && transfer.avoidedUpstreams.add(peer)) {
             aimAnew(transfer, nowNanos);
         }
     }

@@ -373,6 +373,21 @@ class PlanningTest extends OneDirectory {
     }
 
     @Test
+    void aSourceThatSentCorruptChunksIsDialledAgain() {
+        announced();
+        List<StripePlan.Seat> seats = List.of(seat(SOURCE, -1, -1), seat(SELF, 0, 0));
+        from(PARENT, new TransferMessage.Plan(STRIPED.id(), 1, PARENT, 0, seats.size(), seats));
+        bulkLinkOpened(STRIPED.id(), SOURCE);
+
+        bulkLinkClosed(STRIPED.id(), SOURCE, TransferCoordinator.Closing.PEER_AT_FAULT);
+        after(2_000);
+
+        assertThat(effects(CoordinatorEffect.OpenBulkLink.class))
+                .extracting(CoordinatorEffect.OpenBulkLink::peer)
+                .containsExactly(SOURCE);
+    }
+
+    @Test
     void nothingIsTakenByThePlanFromWhoSentWhatWasWrong() {
         orphaned(TransferCoordinator.Closing.PEER_AT_FAULT);
         List<Optional<NodeId>> withoutFar = List.of(Optional.of(PARENT), Optional.of(PARENT));
