@@ -19,6 +19,7 @@ import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -295,6 +296,28 @@ class FetchOnNodesTest {
                             .bytesSent())
                     .as("sent to members that have it")
                     .isZero();
+            assertThat(server.sentBytes()).isEqualTo(content.length);
+        }
+    }
+
+    @Test
+    void aMemberWhoseCacheHasRecoveredGetsTheContentFromTheSameTransfer() throws Exception {
+        byte[] content = content(300_000);
+        try (WebServer server = new WebServer().file("/model", content, "\"1\"");
+                Nodes nodes = nodes()) {
+            Nodes.Party party = nodes.party("g");
+            Path cache = directory.resolve("content-b");
+            Path detached = Files.move(Files.createDirectories(cache), directory.resolve("detached"));
+            Files.createFile(cache);
+            TransferResult preloaded = preload(party, "a", server.uri("/model"), SendOptions.defaults());
+            assertThat(preloaded.missing()).hasSize(1);
+            Files.delete(cache);
+            Files.move(detached, cache);
+
+            FetchedContent again = fetch(party, "b", server.uri("/model"));
+
+            assertThat(read(nodes, "b", again).join().toArray()).isEqualTo(content);
+            assertThat(party.at("b").transfers()).extracting(TransferStatus::id).containsOnly(preloaded.id());
             assertThat(server.sentBytes()).isEqualTo(content.length);
         }
     }

@@ -151,6 +151,11 @@ final class FetchLeases {
     }
 
     private Want wanted(String key, long nowNanos) {
+        TransferRecord offer = transfers.fetched(key);
+        if (offer != null && !offer.isSource && offer.results.hasFailedHere()) {
+            // A failed recipient only relays. The next update joins the transfer again.
+            lifecycle.release(offer);
+        }
         return wants.computeIfAbsent(OriginFetch.requireKey(key), wanted -> new Want(nowNanos));
     }
 

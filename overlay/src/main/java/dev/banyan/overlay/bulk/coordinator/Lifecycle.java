@@ -394,7 +394,9 @@ final class Lifecycle {
         }
         TransferRecord transfer = transfers.end(word);
         if (transfer != null) {
-            ended(transfer, word.reason(), word.sourceGone(), word.cause());
+            // The clients of a download that another member has taken over continue to wait.
+            boolean isTakenOver = saidBy != null && transfer.isSource && transfer.header.isOpen();
+            ended(transfer, word.reason(), word.sourceGone() || isTakenOver, word.cause());
         }
         neighbourhood.passOn(word, saidBy);
     }

@@ -298,12 +298,14 @@ final class NeighbourMessages {
 
         /**
          * Whether it is not over: this node is the source, or has another way to one that only seems gone. A spared transfer can also be ended
-         * by a member of an earlier release.
+         * by a member of an earlier release, and a download by a member that has seen another one take over.
          */
         private boolean knowsBetter(TransferRecord transfer, TransferMessage.Ended message) {
             boolean otherWay =
                     transfer.towardsSource().filter(way -> !way.equals(from)).isPresent();
-            return message.sourceGone() ? transfer.isSource || otherWay : transfer.isSource && !transfer.isSpared();
+            return message.sourceGone()
+                    ? transfer.isSource || otherWay
+                    : transfer.isSource && !transfer.isSpared() && !transfer.header.isOpen();
         }
 
         @Override

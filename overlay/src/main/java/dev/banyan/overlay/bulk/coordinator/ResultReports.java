@@ -166,6 +166,11 @@ final class ResultReports {
         return sourceFailure.isPresent();
     }
 
+    /** Whether this node has failed to store or read the file. */
+    boolean hasFailedHere() {
+        return own instanceof MemberState.Failed;
+    }
+
     /** Whether this node has the whole file. */
     boolean hasFile() {
         return isSource || (own instanceof MemberState.Verified && !fileLost);

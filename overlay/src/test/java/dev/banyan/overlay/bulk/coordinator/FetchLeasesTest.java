@@ -8,7 +8,10 @@ import dev.banyan.overlay.bulk.coordinator.TransferMessage.ContentKept;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage.ContentSought;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage.FetchGranted;
 import dev.banyan.overlay.bulk.coordinator.TransferMessage.FetchProgressed;
+import dev.banyan.overlay.bulk.transfer.Fixtures;
+import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -43,6 +46,40 @@ class FetchLeasesTest extends OneDirectory {
         return Stream.of(CHILD, X)
                 .filter(node -> !sentTo(node, FetchGranted.class).isEmpty())
                 .toList();
+    }
+
+    private static TransferHeader downloadBy(NodeId source) {
+        return Fixtures.header(source, 1000).as("file", new TransferKind.Fetched(new OriginFetch(KEY, 1)));
+    }
+
+    @Test
+    void aReturningSourceAcceptsThatItsDownloadWasTakenOver() {
+        TransferHeader own = downloadBy(SELF);
+        TransferMessage.Ended end = new TransferMessage.Ended(own.id(), "another member took over the download", false);
+        neighbours().send(own);
+
+        from(PARENT, end);
+
+        assertThat(sentTo(PARENT))
+                .as("an announcement would get the same response again")
+                .isEmpty();
+        assertThat(sentTo(CHILD)).containsExactly(end);
+        assertThat(effects(CoordinatorEffect.End.class)).singleElement().matches(CoordinatorEffect.End::mayReturn);
+    }
+
+    @Test
+    void aRecipientThatFailedJoinsTheTransferAgainForTheNextRequest() {
+        TransferHeader offer = downloadBy(X);
+        neighbours().from(PARENT, announce(offer, false));
+        told(directory.want(nowNanos, KEY, true));
+        localState(offer.id(), new MemberState.Failed("the disk is full"));
+        told(directory.unwant(nowNanos, KEY));
+
+        told(directory.want(nowNanos, KEY, true));
+        assertThat(effects(CoordinatorEffect.Start.class)).hasSize(1);
+
+        told(directory.want(nowNanos, KEY, true));
+        assertThat(effects(CoordinatorEffect.End.class)).isEmpty();
     }
 
     @Test
