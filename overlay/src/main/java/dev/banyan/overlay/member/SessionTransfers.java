@@ -30,7 +30,8 @@ final class SessionTransfers {
                 services.sendSettings(),
                 services.numbers(),
                 parts.member().history(),
-                services.sources());
+                services.sources(),
+                parts.member()::memberIds);
         this.fetches = new Lazy<>(() ->
                 new Fetches(wiring, transfers(), node.fetch().get(), patches().offers()));
         this.patches = new Patches(

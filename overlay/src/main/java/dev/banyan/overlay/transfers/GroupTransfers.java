@@ -379,7 +379,7 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     }
 
     private void resultsChanged(OutgoingTransfer transfer, TransferOutcome others) {
-        history.results(transfer.header().id(), transfer.counted(others));
+        history.results(transfer.header().id(), transfer.membersAhead(), transfer.counted(others));
         transfer.update(others);
     }
 

@@ -16,10 +16,12 @@ import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.listener.FeedSubscription;
 import dev.banyan.overlay.release.Rollback;
+import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -38,6 +40,7 @@ public final class OutgoingTransfer implements Transfer {
     private final LongSupplier fileBytes;
 
     private final TransferWiring wiring;
+    private final Set<NodeId> membersAhead;
     private final long startedNanos;
     private final CompletableFuture<TransferResult> result = new CompletableFuture<>();
     private final CompletionStage<TransferResult> completion = Callbacks.handOver(result);
@@ -63,8 +66,14 @@ public final class OutgoingTransfer implements Transfer {
         this.header = header;
         this.fileBytes = fileBytes;
         this.wiring = wiring;
+        this.membersAhead = RelayOnlyMembers.ahead(header, wiring.members());
         this.startedNanos = wiring.nowNanos();
         this.progress = new TransferProgress(fileBytes.getAsLong(), 0, 0, 0, 0, 0, false);
+    }
+
+    /** See {@link RelayOnlyMembers#ahead}. */
+    Set<NodeId> membersAhead() {
+        return membersAhead;
     }
 
     TransferHeader header() {
@@ -225,8 +234,8 @@ public final class OutgoingTransfer implements Transfer {
 
     private TransferOutcome ofRecipients(TransferOutcome others) {
         TransferOutcome all = counted(others);
-        skippedNote = RelayOnlyMembers.note(header, all);
-        return RelayOnlyMembers.omit(header, all);
+        skippedNote = RelayOnlyMembers.note(header, membersAhead, all);
+        return RelayOnlyMembers.omit(header, membersAhead, all);
     }
 
     /** Applies new results of the recipients, unless the transfer is done. */

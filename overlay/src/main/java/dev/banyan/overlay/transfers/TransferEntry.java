@@ -72,7 +72,7 @@ record TransferEntry(
                 detail,
                 ended,
                 snapshot,
-                Optional.of(RelayOnlyMembers.omit(header, newest)),
+                Optional.of(newest),
                 limitBitsPerSecond,
                 hook);
     }

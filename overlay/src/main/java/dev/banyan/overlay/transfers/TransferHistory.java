@@ -46,6 +46,9 @@ public final class TransferHistory {
     /** Incoming transfers that an internal error has interrupted and that have not resumed. */
     private final Set<TransferId> interrupted = new LinkedHashSet<>();
 
+    /** See {@link RelayOnlyMembers#ahead}; only for listed transfers. */
+    private final Map<TransferId, Set<NodeId>> membersAhead = new LinkedHashMap<>();
+
     /** Running downloads of unknown length; at most one for each download thread. */
     private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
 
@@ -207,6 +210,7 @@ public final class TransferHistory {
                 ended--;
             }
         }
+        membersAhead.keySet().retainAll(entries.keySet());
     }
 
     synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
@@ -243,11 +247,20 @@ public final class TransferHistory {
         change(id, entry -> entry.isOver() ? entry : entry.completed());
     }
 
+    /** Records new results, and keeps the members that are {@link RelayOnlyMembers#ahead} for later ones. */
+    synchronized void results(TransferId id, Set<NodeId> ahead, TransferOutcome known) {
+        if (!ahead.isEmpty() && entries.containsKey(id)) {
+            membersAhead.put(id, ahead);
+        }
+        results(id, known);
+    }
+
     /** Records new results of the recipients of a transfer of this node. */
     synchronized void results(TransferId id, TransferOutcome known) {
         activity.heard(id);
+        Set<NodeId> ahead = membersAhead.getOrDefault(id, Set.of());
         change(id, entry -> {
-            TransferEntry next = entry.with(known);
+            TransferEntry next = entry.with(RelayOnlyMembers.omit(entry.header(), ahead, known));
             return known.complete() && entry.state() == TransferStatus.State.SENDING ? next.completed() : next;
         });
     }

@@ -10,12 +10,15 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.signing.SourcePolicy;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /**
  * The collaborators of the transfers of one session. Any thread.
  *
  * @param numbers numbers the node's transfers
+ * @param members returns the members that this node knows
  */
 public record TransferWiring(
         GroupContext group,
@@ -23,7 +26,8 @@ public record TransferWiring(
         SendSettings settings,
         AtomicLong numbers,
         TransferHistory history,
-        SourcePolicy sources) {
+        SourcePolicy sources,
+        Supplier<List<NodeId>> members) {
 
     /** This node. */
     public NodeId self() {

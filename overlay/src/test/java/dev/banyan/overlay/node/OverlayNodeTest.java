@@ -200,6 +200,25 @@ class OverlayNodeTest {
     }
 
     @Test
+    void aMemberWithoutReceiveDirectoryIsSkippedAlthoughItsClockWasAhead(@TempDir Path own) throws Exception {
+        Path state = Files.createDirectory(own.resolve("state"));
+        long aheadMillis = System.currentTimeMillis() + TimeUnit.HOURS.toMillis(1);
+        Files.writeString(state.resolve("incarnation"), Long.toString(aheadMillis));
+        try (Nodes cluster = new Nodes(own).startAll(List.of("a", "b"), s -> s)) {
+            cluster.start("relay", s -> s.with("banyan.state-directory", state.toString()));
+            Nodes.Party party = cluster.party("ahead");
+            party.receiveAt("b");
+            await().until(() -> party.at("a").members().size() == 3);
+
+            Transfer toAll = party.at("a").send(cluster.file("ahead.bin", 300_000));
+
+            Nodes.assertVerified(toAll, "b");
+            assertThat(toAll.notes()).containsExactly("skipped members without a receive directory: relay");
+            assertThat(party.at("a").transfers().get(0).outcome()).contains(TransferStatus.Outcome.COMPLETE);
+        }
+    }
+
+    @Test
     void aMemberWithoutReceiveDirectoryFailsIfItIsNamedOrNobodyReceivesTheFile() throws Exception {
         Nodes.Party party = nodes.party("named-relay", "a", "b", "c");
         Path file = nodes.file("named-relay.bin", 300_000);

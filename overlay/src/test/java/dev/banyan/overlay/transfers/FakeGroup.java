@@ -9,6 +9,7 @@ import dev.banyan.overlay.signing.SourcePolicy;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +49,8 @@ public final class FakeGroup implements GroupContext {
                 SendSettings.from(BANYAN.section("bulk"), 4),
                 new AtomicLong(),
                 new TransferHistory("a", "g", host.settings(), System::nanoTime),
-                SourcePolicy.NONE);
+                SourcePolicy.NONE,
+                List::of);
     }
 
     /** Waits for the next task and returns it without running it. */

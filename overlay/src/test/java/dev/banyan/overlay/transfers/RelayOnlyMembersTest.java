@@ -14,6 +14,7 @@ import dev.banyan.overlay.release.receive.ReceiveStorage;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
@@ -52,6 +53,9 @@ class RelayOnlyMembersTest {
                 0,
                 List.of());
 
-        assertThat(RelayOnlyMembers.omit(TO_ALL, outcome).unverified()).containsExactly(restarted);
+        NodeId former = withoutDirectory("restarted", SENT_MILLIS).node();
+        Set<NodeId> ahead = RelayOnlyMembers.ahead(TO_ALL, () -> List.of(former));
+
+        assertThat(RelayOnlyMembers.omit(TO_ALL, ahead, outcome).unverified()).containsExactly(restarted);
     }
 }
