@@ -78,7 +78,11 @@ public final class NodeTrust {
      *
      * @param unsupported running nodes of earlier releases, which cannot enforce it
      */
-    public record Spread(Revocation revocation, RevocationSweep.Progress progress, List<String> unsupported) {}
+    public record Spread(Revocation revocation, RevocationSweep.Progress progress, List<String> unsupported) {
+        private Spread withUnconfirmed(String name) {
+            return new Spread(revocation, progress.withUnconfirmed(name), unsupported);
+        }
+    }
 
     private static final Logger LOG = LoggerFactory.getLogger(NodeTrust.class);
 
@@ -323,7 +327,10 @@ public final class NodeTrust {
         boolean isNew = tls().filter(
                         own -> !own.trust().revocationsOf(revocation.name()).contains(revocation))
                 .isPresent();
-        return records.submit(record).thenCombine(wiring.view().get(), (valid, cluster) -> {
+        CompletableFuture<Boolean> submitted = records.submit(record);
+        // The service runs requests in order, so this one sees the result of the write.
+        CompletableFuture<Boolean> unsaved = records.isUnsaved(record.id());
+        CompletableFuture<Spread> spread = submitted.thenCombine(wiring.view().get(), (valid, cluster) -> {
             if (!valid) {
                 throw new OverlayException("the revocation is not signed by a CA in banyan.security.trusted of node "
                         + self + "; use the cluster's CA");
@@ -335,6 +342,7 @@ public final class NodeTrust {
             return new Spread(
                     revocation, sweep.advance(targets(revocation), visits::visit), unsupported(cluster, revocation));
         });
+        return spread.thenCombine(unsaved, (others, failed) -> failed ? others.withUnconfirmed(self) : others);
     }
 
     private RevocationSweep sweepOf(DurableRecord record) {

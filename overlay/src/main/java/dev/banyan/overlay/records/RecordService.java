@@ -181,6 +181,11 @@ public final class RecordService implements SideChannel {
         return ask(() -> core.write(record));
     }
 
+    /** Completes with whether the last write of a record has failed, and is still being retried. */
+    public CompletableFuture<Boolean> isUnsaved(RecordId id) {
+        return ask(() -> writer.isPresent() && writer.get().unsaved().contains(id));
+    }
+
     /**
      * Writes a record of this node that beats those of all authorised authors.
      *

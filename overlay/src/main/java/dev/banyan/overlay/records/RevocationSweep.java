@@ -1,6 +1,7 @@
 package dev.banyan.overlay.records;
 
 import dev.banyan.overlay.records.core.RecordStamp;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -33,7 +34,14 @@ public final class RevocationSweep {
      * @param unconfirmed running nodes that have not confirmed
      * @param unreachable other nodes that have not confirmed
      */
-    public record Progress(boolean attempted, int confirmed, List<String> unconfirmed, List<String> unreachable) {}
+    public record Progress(boolean attempted, int confirmed, List<String> unconfirmed, List<String> unreachable) {
+        /** Returns a copy that lists this name first among the unconfirmed nodes. */
+        public Progress withUnconfirmed(String name) {
+            List<String> names = new ArrayList<>(unconfirmed);
+            names.add(0, name);
+            return new Progress(attempted, confirmed, List.copyOf(names), unreachable);
+        }
+    }
 
     private final RecordStamp stamp;
     private final Set<String> confirmed = new ConcurrentSkipListSet<>(String.CASE_INSENSITIVE_ORDER);

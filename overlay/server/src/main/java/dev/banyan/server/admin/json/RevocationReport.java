@@ -8,7 +8,7 @@ import java.util.List;
  * @param at when the revocation was signed, in ISO 8601
  * @param attempted whether every node with a known address has been contacted at least once
  * @param confirmed the number of other nodes that enforce the revocation
- * @param unconfirmed running nodes that have not confirmed it
+ * @param unconfirmed running nodes that have not confirmed it, including this node while it cannot store it
  * @param unreachable other known nodes that have not confirmed it; they are probably offline
  * @param unsupported running nodes of earlier releases, which cannot enforce it
  */

@@ -36,6 +36,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -291,7 +292,10 @@ public final class RevokeCommand implements Runnable {
             Waiting.pause(POLL_INTERVAL);
             report = client.revoke(text);
         }
-        boolean stored = own.holds(record);
+        List<String> others = new ArrayList<>(report.unconfirmed());
+        boolean listsItself = !others.isEmpty() && others.remove(client.status().name());
+        // A node of an earlier release does not report its own failed write.
+        boolean stored = !listsItself && own.holds(record);
         if (json) {
             console.printJson(report);
         } else {
@@ -308,9 +312,9 @@ public final class RevokeCommand implements Runnable {
             throw new CommandFailedException(report.name() + " can still connect to " + shown(report.unsupported())
                     + ", whose release does not support revocation; upgrade or stop them");
         }
-        if (!report.unconfirmed().isEmpty() || !report.attempted()) {
+        if (!others.isEmpty() || !report.attempted()) {
             throw new CommandFailedException("not confirmed within " + Durations.text(timeout) + " by "
-                    + shown(report.unconfirmed().isEmpty() ? report.unreachable() : report.unconfirmed())
+                    + shown(others.isEmpty() ? report.unreachable() : others)
                     + "; check that they are reachable and can write to their disks, and repeat the command");
         }
         if (!stored) {

@@ -230,6 +230,9 @@ class RevokeTest {
 
         cluster.at("issuer", "revoke", "--import", file.toString(), "--timeout", "2s")
                 .fails(full.equals("web") ? "not confirmed within 2 s by web" : "this node has not stored");
+        TokenCluster.Run json =
+                cluster.at("issuer", "revoke", "--import", file.toString(), "--timeout", "1s", "--json");
+        assertThat(json.out()).containsIgnoringWhitespaces("\"unconfirmed\":[\"" + full + "\"");
         await().until(() ->
                 !web.trust().tls().orElseThrow().trust().revocationsOf("thief").isEmpty());
 
