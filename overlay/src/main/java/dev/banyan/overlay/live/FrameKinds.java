@@ -36,6 +36,7 @@ final class FrameKinds {
     static final int INTERRUPTED = 27;
     static final int DROPPED = 28;
     static final int ACKNOWLEDGED = 29;
+    static final int LOST = 30;
 
     /** Flag of a subscriber count: some subscriber blocks its publishers. */
     static final int BLOCKING = 1;
@@ -64,6 +65,6 @@ final class FrameKinds {
 
     /** Whether this version knows the kind. */
     static boolean isKnown(int kind) {
-        return kind <= ACKNOWLEDGED;
+        return kind <= LOST;
     }
 }

@@ -105,6 +105,7 @@ final class FrameReader {
             case FrameKinds.DROPPED ->
                 new RecoveryMessage.Dropped(in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), age());
             case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), age(), age());
+            case FrameKinds.LOST -> new RecoveryMessage.Lost(node(), offset("number of losses"), age());
             case FrameKinds.INTERRUPTED ->
                 new RecoveryMessage.Interrupted(
                         in.flag("member scope") ? Optional.of(node()) : Optional.empty(),

@@ -348,4 +348,12 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         message.topic().ifPresent(out::text);
         out.number(message.ageNanos());
     }
+
+    @Override
+    public void lost(RecoveryMessage.Lost message) {
+        out.u8(FrameKinds.LOST);
+        node(message.root());
+        out.number(message.losses());
+        out.number(message.ageNanos());
+    }
 }

@@ -31,6 +31,9 @@ final class Absences {
     /** The first two are in {@link LiveState#elapsedNanos}. */
     private record Absence(long sinceNanos, long forgottenNanos, long notedNanos) {}
 
+    /** A root's interruption of all subscriptions, at a time in {@link LiveState#elapsedNanos}. */
+    private record Loss(NodeId root, long number, long nanos) {}
+
     private final LiveState state;
     private final LiveRoster roster;
     private final Fetches fetches;
@@ -40,6 +43,7 @@ final class Absences {
     private final LinkedHashMap<NodeId, Absence> overdue = new LinkedHashMap<>();
 
     private final LinkedHashMap<NodeId, Long> lossesSeen = new LinkedHashMap<>();
+    private @Nullable Loss latestLoss;
     private RecoveryMessage.@Nullable Coverage coverage;
     private long coverageLossNanos = LiveState.NEVER;
     private long losses;
@@ -249,6 +253,7 @@ final class Absences {
                         && report.memberRecords().get(0).node().equals(child.peer))) {
             child.covered = true;
             tell(child);
+            tellLatestLoss(child);
         }
         if (!report.memberRecords().isEmpty() && !(absent.isEmpty() && overdue.isEmpty())) {
             reviewNanos = state.nowNanos;
@@ -307,18 +312,49 @@ final class Absences {
         }
         coverage = next;
         state.retainNanos = Math.max(state.settings.retain().toNanos(), next.retainNanos());
-        if (next.losses() > lossesSeen.getOrDefault(next.root(), 0L)) {
-            lossesSeen.put(next.root(), next.losses());
-            if (lossesSeen.size() > ROOTS_MAX) {
-                lossesSeen.remove(lossesSeen.keySet().iterator().next());
-            }
-            for (SubscriptionState subscription : state.subscriptions.values()) {
-                if (subscription.readyNanos <= coverageLossNanos) {
-                    subscription.interrupt(state);
-                }
+        interruptOnce(new Loss(next.root(), next.losses(), coverageLossNanos));
+        state.links.values().forEach(this::tell);
+    }
+
+    void told(PeerLink from, RecoveryMessage.Lost message) {
+        Loss loss = new Loss(message.root(), message.losses(), state.elapsedNanos() - message.ageNanos());
+        // A later loss has already interrupted every subscription that an earlier one affects.
+        if (isLatest(loss) && interruptOnce(loss)) {
+            state.links.values().stream()
+                    .filter(link -> link != from && (link.covered || link == state.parent))
+                    .forEach(this::tellLatestLoss);
+        }
+    }
+
+    private boolean isLatest(Loss loss) {
+        return latestLoss == null || loss.nanos() >= latestLoss.nanos();
+    }
+
+    /** Interrupts the local subscriptions that were ready at the time. Returns false if the loss is already known. */
+    private boolean interruptOnce(Loss loss) {
+        if (loss.number() <= lossesSeen.getOrDefault(loss.root(), 0L)) {
+            return false;
+        }
+        lossesSeen.put(loss.root(), loss.number());
+        if (lossesSeen.size() > ROOTS_MAX) {
+            lossesSeen.remove(lossesSeen.keySet().iterator().next());
+        }
+        if (isLatest(loss)) {
+            latestLoss = loss;
+        }
+        for (SubscriptionState subscription : state.subscriptions.values()) {
+            if (subscription.readyNanos <= loss.nanos()) {
+                subscription.interrupt(state);
             }
         }
-        state.links.values().forEach(this::tell);
+        return true;
+    }
+
+    private void tellLatestLoss(PeerLink link) {
+        Loss loss = latestLoss;
+        if (loss != null) {
+            state.send(link, new RecoveryMessage.Lost(loss.root(), loss.number(), state.age(loss.nanos())));
+        }
     }
 
     private void tell(PeerLink child) {
@@ -366,6 +402,9 @@ final class Absences {
             parent = state.parent;
             parentSinceNanos = state.nowNanos;
             absent.forEach(this::passOn);
+            if (parent != null) {
+                tellLatestLoss(parent);
+            }
         }
         if (state.root) {
             lead();

@@ -146,6 +146,19 @@ public sealed interface RecoveryMessage {
         }
     }
 
+    /**
+     * In both directions: the latest interruption of all subscriptions that the sender knows of. Unlike {@link Coverage}, it
+     * outlives its root, and so reaches trees that were separate at the time.
+     *
+     * @param losses the root's count of such interruptions, which identifies this one
+     */
+    record Lost(NodeId root, long losses, long ageNanos) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.lost(this);
+        }
+    }
+
     /** One method per kind. */
     interface Visitor {
         void history(History message);
@@ -167,5 +180,7 @@ public sealed interface RecoveryMessage {
         void interrupted(Interrupted message);
 
         void dropped(Dropped message);
+
+        void lost(Lost message);
     }
 }

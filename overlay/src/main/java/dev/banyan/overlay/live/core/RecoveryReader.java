@@ -75,4 +75,9 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
         state.earlyDrops.told(link, message);
         parts.absences().told(link, message);
     }
+
+    @Override
+    public void lost(RecoveryMessage.Lost message) {
+        parts.absences().told(link, message);
+    }
 }
