@@ -279,7 +279,12 @@ public final class RevokeCommand implements Runnable {
                         issued.stream().map(one -> Certificates.keyId(one.getPublicKey())))
                 .distinct()
                 .toList();
-        return ca.revoke(new Revocation(target, now, Instant.ofEpochMilli(cutoffMillis), keys, kept, false));
+        try {
+            return ca.revoke(new Revocation(target, now, Instant.ofEpochMilli(cutoffMillis), keys, kept, false));
+        } catch (IOException e) {
+            String advice = "; check the CA's disk, and repeat the command";
+            throw new IOException("no revocation of " + target + " was issued: " + e.getMessage() + advice, e);
+        }
     }
 
     private void submit(AdminClient client, DurableRecord record) {

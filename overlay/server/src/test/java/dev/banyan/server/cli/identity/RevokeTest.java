@@ -245,6 +245,22 @@ class RevokeTest {
 
     @Test
     @Tag("long")
+    void aCaThatCannotStoreARevocationRevokesNothingUntilTheCommandIsRepeated() throws Exception {
+        cluster.init();
+        cluster.join(cluster.token(), "thief").succeeds();
+        Path obstacle = Files.createFile(cluster.directory("issuer").resolve("state/issuer/revocations.d"));
+
+        TokenCluster.Run failed = cluster.at("issuer", "revoke", "thief");
+
+        assertThat(failed.out()).isEmpty();
+        assertThat(cluster.at("issuer", "revoke", "--list").out()).doesNotContain("thief");
+        failed.fails("no revocation of thief was issued: cannot write to " + obstacle);
+        Files.delete(obstacle);
+        cluster.at("issuer", "revoke", "thief").succeeds();
+    }
+
+    @Test
+    @Tag("long")
     void aClusterWithoutAnIssuerRevokesWithItsCaKeyAndCanAdoptOne() throws Exception {
         String ca = directory.resolve("ca").toString();
         TokenCluster.run("ca", "init", "--directory", ca).succeeds();
