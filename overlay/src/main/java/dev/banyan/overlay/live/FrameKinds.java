@@ -37,6 +37,7 @@ final class FrameKinds {
     static final int DROPPED = 28;
     static final int ACKNOWLEDGED = 29;
     static final int LOST = 30;
+    static final int REFUSED = 31;
 
     /** Flag of a subscriber count: some subscriber blocks its publishers. */
     static final int BLOCKING = 1;
@@ -65,6 +66,6 @@ final class FrameKinds {
 
     /** Whether this version knows the kind. */
     static boolean isKnown(int kind) {
-        return kind <= LOST;
+        return kind <= REFUSED;
     }
 }

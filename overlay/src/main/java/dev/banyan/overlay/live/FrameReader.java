@@ -106,6 +106,7 @@ final class FrameReader {
                 new RecoveryMessage.Dropped(in.flag("topic scope") ? Optional.of(topic()) : Optional.empty(), age());
             case FrameKinds.ABSENT -> new RecoveryMessage.Absent(node(), age(), age());
             case FrameKinds.LOST -> new RecoveryMessage.Lost(node(), offset("number of losses"), age());
+            case FrameKinds.REFUSED -> new RecoveryMessage.Refused(topic(), node(), in.flag("refusal"));
             case FrameKinds.INTERRUPTED ->
                 new RecoveryMessage.Interrupted(
                         in.flag("member scope") ? Optional.of(node()) : Optional.empty(),

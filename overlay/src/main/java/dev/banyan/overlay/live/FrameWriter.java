@@ -356,4 +356,12 @@ record FrameWriter(FrameOut out, boolean more) implements LiveFrame.Visitor, Rec
         out.number(message.losses());
         out.number(message.ageNanos());
     }
+
+    @Override
+    public void refused(RecoveryMessage.Refused message) {
+        out.u8(FrameKinds.REFUSED);
+        out.text(message.topic());
+        node(message.member());
+        flag(message.on());
+    }
 }

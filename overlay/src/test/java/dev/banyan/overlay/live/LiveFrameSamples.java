@@ -105,6 +105,7 @@ final class LiveFrameSamples {
                         new RecoveryMessage.Unavailable(STREAM),
                         new RecoveryMessage.Coverage(NODE, true, false, 2, MOST, 7),
                         new RecoveryMessage.Lost(NODE, 2, MOST),
+                        new RecoveryMessage.Refused("news", NODE, true),
                         new RecoveryMessage.Absent(NODE, 5, MOST),
                         new RecoveryMessage.Dropped(Optional.of("news"), 5),
                         new RecoveryMessage.Dropped(Optional.empty(), MOST),

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What a node says to its parent about its subtree: who is in it, what they want, how far they are. One report holds all that has
@@ -26,6 +27,8 @@ final class LiveReports {
     static final long CALM_NANOS = 50_000_000;
 
     private static final long SECOND_NANOS = 1_000_000_000L;
+
+    final Refusals refusals;
 
     private final LiveState state;
     private final LiveRoster roster;
@@ -56,6 +59,7 @@ final class LiveReports {
         this.state = state;
         this.roster = roster;
         this.announcer = announcer;
+        this.refusals = new Refusals(state, roster);
     }
 
     /** Over a new link to a parent everything is news. */
@@ -88,6 +92,7 @@ final class LiveReports {
     }
 
     void changed(String topic) {
+        refusals.invalidate();
         if (state.parent != null) {
             topicNews.add(topic);
         }
@@ -156,11 +161,14 @@ final class LiveReports {
 
     /** At the root: the members that the stream's watermark does not wait for, or that its count omits. */
     List<Departed> omitted(StreamState stream) {
-        if (stream.omitted.isEmpty()) {
+        List<NodeId> refused = refusals.members(stream.id.topic());
+        if (stream.omitted.isEmpty() && refused.isEmpty()) {
             return List.of();
         }
         stream.omitted.removeIf(member -> !mayBeOmitted(member, stream));
-        return stream.omitted.stream()
+        return Stream.concat(stream.omitted.stream(), refused.stream())
+                .distinct()
+                .limit(state.settings.departedLimit())
                 .map(member -> new Departed(member, Optional.of(stream.id), Departed.Cause.DEMOTED))
                 .toList();
     }
@@ -228,6 +236,9 @@ final class LiveReports {
                         .filter(channel -> channel.excluded && !omitsAnybody(channel))
                         .toList();
         report.topics().forEach(audience -> interests.childWants(child, audience, roster.isAnybodyMissing()));
+        if (!report.topics().isEmpty() || !report.memberRecords().isEmpty()) {
+            refusals.invalidate();
+        }
         for (Extent extent : report.extents()) {
             Channel channel = child.byPeerAlias(extent.stream());
             if (channel != null) {
@@ -369,7 +380,7 @@ final class LiveReports {
         List<Departed> gone = toldAtAll ? latest : List.copyOf(lastDemoted);
         toldAtAll = true;
         toldHeight = height();
-        state.send(parent, new LiveFrame.Report(toldHeight, memberRecords, topics, extents, gone));
+        refusals.sendWith(new LiveFrame.Report(toldHeight, memberRecords, topics, extents, gone), parent);
         pace((long) ENTRY_BYTES * (1 + memberRecords.size() + topics.size() + extents.size()));
     }
 
@@ -482,6 +493,7 @@ final class LiveReports {
                 || !topicNews.isEmpty()
                 || roster.hasNews()
                 || !departed.isEmpty()
+                || refusals.hasNews()
                 || height() != toldHeight;
     }
 

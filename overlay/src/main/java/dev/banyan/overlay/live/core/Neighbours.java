@@ -67,6 +67,7 @@ final class Neighbours {
     private void forget(PeerLink link, boolean processGone) {
         state.links.remove(link.number);
         interests.linkClosed(link);
+        reports.refusals.invalidate();
         TreeSet<StreamId> tooSlowFor = new TreeSet<>();
         for (Channel channel : link.channels.values()) {
             StreamState stream = channel.stream;

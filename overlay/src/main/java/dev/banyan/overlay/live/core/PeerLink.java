@@ -61,6 +61,9 @@ final class PeerLink extends Outlet {
     /** Topics that the peer wants and that wait for room in the topic table. */
     final LinkedHashMap<String, SubscriberCount> refusedTopics = new LinkedHashMap<>();
 
+    /** The refusals that this child has reported, or that this parent was sent. Bounded by {@link Refusals}. */
+    final LinkedHashSet<Refusals.Refusal> refusals = new LinkedHashSet<>();
+
     /** Streams of a child that found no room; at most the stream limit. */
     final LinkedHashSet<StreamId> refusedStreams = new LinkedHashSet<>();
 

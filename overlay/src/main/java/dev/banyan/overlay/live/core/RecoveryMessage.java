@@ -159,6 +159,18 @@ public sealed interface RecoveryMessage {
         }
     }
 
+    /**
+     * Towards the root: a member may subscribe to a topic that one of its ancestors has no room for.
+     *
+     * @param on false withdraws the refusal, as does the end of the link
+     */
+    record Refused(String topic, NodeId member, boolean on) implements RecoveryMessage {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.refused(this);
+        }
+    }
+
     /** One method per kind. */
     interface Visitor {
         void history(History message);
@@ -182,5 +194,7 @@ public sealed interface RecoveryMessage {
         void dropped(Dropped message);
 
         void lost(Lost message);
+
+        void refused(Refused message);
     }
 }

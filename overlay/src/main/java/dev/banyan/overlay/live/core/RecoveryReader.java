@@ -80,4 +80,11 @@ record RecoveryReader(LiveState state, LiveFrames.Parts parts, PeerLink link) im
     public void lost(RecoveryMessage.Lost message) {
         parts.absences().told(link, message);
     }
+
+    @Override
+    public void refused(RecoveryMessage.Refused message) {
+        if (link.isChild()) {
+            parts.reports().refusals.told(link, message);
+        }
+    }
 }
