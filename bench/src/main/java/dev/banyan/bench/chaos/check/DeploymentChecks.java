@@ -164,8 +164,8 @@ final class DeploymentChecks {
         Optional<Event<Read>> read = reads(name, member).reduce((a, b) -> b);
         boolean truthful = !target.state().equals("CURRENT")
                 || (read.isPresent() && read.get().fact().copy().version() == version(target.versionId()));
-        boolean unsettled = UNSETTLED.contains(target.state())
-                || (target.state().equals("WAITING") && hasIntactPeer(view.fact(), member));
+        boolean lacking = target.state().equals("WAITING") || target.detail().startsWith("cannot download");
+        boolean unsettled = UNSETTLED.contains(target.state()) || (lacking && hasIntactPeer(view.fact(), member));
         findings.eventually(
                 Promise.D3,
                 !history.nodes().contains(member) || (truthful && !unsettled),

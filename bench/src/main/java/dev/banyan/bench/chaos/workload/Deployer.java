@@ -59,7 +59,8 @@ final class Deployer implements Workload {
         if (stable >= 2 && (!rolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
-            selector += clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
+            // After the faults, the run only waits for a first rollback, which needs two versions of one selector.
+            selector += clients.faults().ended() || clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
             deploy(deployer.get(), selectors.get(selector % selectors.size()));
         }
     }

@@ -313,6 +313,10 @@ class CheckerTest {
         add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members));
         assertThat(violated()).containsExactly(Promise.D3);
 
+        members = Map.of("a", members.get("a"), "b", new Observation.Target("FAILED", "", "cannot download it"));
+        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members));
+        assertThat(violated()).containsExactly(Promise.D3);
+
         add("a", new Incident.Corrupted("received/shop.versions/1/files/data", "inode"));
         assertThat(violated()).isEmpty();
     }
