@@ -54,6 +54,10 @@ final class DeploymentModel {
         final Map<String, Set<Environment>> received = new TreeMap<>();
 
         final Map<String, Environment> offered = new TreeMap<>();
+
+        /** The last environment that has selected it alone. */
+        Optional<Environment> followed = Optional.empty();
+
         long uptimeNanos;
         List<String> labelsAtSwitch = List.of();
     }
@@ -271,7 +275,13 @@ final class DeploymentModel {
             if (isSelected && !member.current.isEmpty()) {
                 adopted.add(member);
             }
-            if (isSelected || (everReverted && (gave(member) || (adopted.contains(member) && !isElsewhere(member))))) {
+            known.followed = isSelected ? Optional.of(this) : known.followed;
+            // The member need not have switched for the withdrawn deployment, if it already ran that version.
+            boolean isUndone = known.followed.equals(Optional.of(this))
+                    && withdrawn.getOrDefault(member, Set.of()).contains(member.current);
+            if (isSelected
+                    || isUndone
+                    || (everReverted && (gave(member) || (adopted.contains(member) && !isElsewhere(member))))) {
                 String stable = history.stable(member);
                 if (!stable.isEmpty()) {
                     permit(known, stable);
