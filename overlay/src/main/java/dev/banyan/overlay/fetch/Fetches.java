@@ -290,6 +290,9 @@ public final class Fetches implements FetchHandler {
             return TransferRunner.send(runner, transfer, cached);
         }
         FetchCore.Role role = core.role(header);
+        if (role == FetchCore.Role.PASS_ON && header.source().equals(wiring.self())) {
+            return TransferRunner.relay(runner, transfer, "the download was withdrawn before it started");
+        }
         if (role == FetchCore.Role.PASS_ON) {
             String reason = whyNotStored(header).orElse("this node does not cache it");
             LOG.warn(

@@ -179,8 +179,11 @@ final class LocalCopy {
         }
     }
 
-    /** This node will not have the file, and relays it from now on. */
+    /** This node will not have the file, and relays it from now on. A source has nothing to relay, so it fails. */
     void lose(String reason) {
+        if (state.isSource) {
+            failSource(reason);
+        }
         if (state.over || state.pureRelay) {
             return;
         }

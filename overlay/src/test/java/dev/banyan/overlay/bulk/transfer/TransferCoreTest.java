@@ -523,4 +523,13 @@ class TransferCoreTest {
                 .extracting(TransferEffect.SendChunk::index)
                 .isEqualTo(chunks);
     }
+
+    @Test
+    void aSourceWithoutContentFailsInsteadOfRelaying() {
+        TransferCore source = TransferCore.source(Fixtures.header(Fixtures.node("source"), 1000), Fixtures.settings());
+
+        assertThat(source.storeFailed(0, "withdrawn")).noneMatch(TransferEffect.MakePage.class::isInstance);
+        assertThat(source.memberState()).isEqualTo(new MemberState.Failed("withdrawn"));
+        assertThat(source.isOver()).isTrue();
+    }
 }
