@@ -321,7 +321,11 @@ final class AdminRoutes extends AllDirectives {
                         access,
                         PublishTarget.of(topic, new QueryParameters(values)),
                         batch,
-                        response -> peer(request).ifPresent(peer -> gate.hold(peer, response)))));
+                        response -> hold(request, response))));
+    }
+
+    private void hold(HttpRequest request, CompletionStage<?> response) {
+        peer(request).ifPresent(peer -> gate.hold(peer, response));
     }
 
     private Route publisherSocket() {
@@ -347,8 +351,8 @@ final class AdminRoutes extends AllDirectives {
                                 withoutParameters(() -> body(bytes -> rollback(name, RequestBody.rollback(bytes)))))),
                 path(
                         segment("v1").slash("fetch"),
-                        () -> post(() ->
-                                withoutParameters(() -> body(bytes -> fetching.content(RequestBody.fetch(bytes)))))),
+                        () -> post(() -> withoutParameters(
+                                () -> body(bytes -> fetching.content(RequestBody.fetch(bytes), this::hold))))),
                 path(
                         segment("v1").slash("preload"),
                         () -> post(() ->

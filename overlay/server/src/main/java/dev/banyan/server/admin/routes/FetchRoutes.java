@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -55,20 +56,27 @@ final class FetchRoutes extends AllDirectives {
         this.deferred = deferred;
     }
 
-    /** Responds once the first bytes have arrived, so that an earlier failure gets a proper status. */
-    Route content(RequestBody.FetchRequest request) {
-        return streams.ifBelowLimit(() ->
-                withoutRequestTimeout(() -> extractRequest(http -> completeWithFuture(waiting.join(
-                                http.getHeader(FetchHeaders.REQUEST)
-                                        .map(HttpHeader::value)
-                                        .orElse(""),
-                                request,
-                                () -> backend.fetch(
-                                        request.uri(),
-                                        request.options(),
-                                        http.getHeader(FetchHeaders.OUTPUT).flatMap(FetchRoutes::outputFile)),
-                                content -> afterFirstBytes(content, request.position(), http))
-                        .exceptionally(FetchRoutes::errorResponse)))));
+    /**
+     * Responds once the first bytes have arrived, so that an earlier failure gets a proper status.
+     *
+     * @param hold keeps the connection of a request open until the stage completes
+     */
+    Route content(RequestBody.FetchRequest request, BiConsumer<HttpRequest, CompletionStage<?>> hold) {
+        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> extractRequest(http -> {
+            String id =
+                    http.getHeader(FetchHeaders.REQUEST).map(HttpHeader::value).orElse("");
+            Optional<Path> output = http.getHeader(FetchHeaders.OUTPUT).flatMap(FetchRoutes::outputFile);
+            CompletionStage<HttpResponse> response = waiting.join(
+                    id,
+                    request,
+                    () -> backend.fetch(request.uri(), request.options(), output),
+                    content -> afterFirstBytes(content, request.position(), http));
+            // A client with an ID expects the close, and repeats its request. Any other would get no response.
+            if (id.isEmpty()) {
+                hold.accept(http, response);
+            }
+            return completeWithFuture(response.exceptionally(FetchRoutes::errorResponse));
+        })));
     }
 
     /** The header is a hint, so a path that is invalid on this node does not fail the download. */

@@ -7,6 +7,7 @@ import dev.banyan.server.admin.json.AnswersReport;
 import dev.banyan.server.admin.json.QuestionLine;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -25,16 +26,20 @@ import org.apache.pekko.stream.javadsl.Source;
 
 /** Queries over HTTP. A responder reads one line per query and posts each response separately. */
 final class QuestionRoutes extends AllDirectives {
-    /** Pending queries per responder; further ones fail. */
+    /** Pending queries per responder. A further one fails, unless it can replace one that is overdue. */
     private static final int WAITING_MAX = 100;
 
     /** Short, so that the node soon notices a disconnected responder and another one can register. */
     private static final Duration RESPONDER_KEEP_ALIVE = Duration.ofSeconds(1);
 
+    private record Pending(CompletableFuture<byte[]> answer, long askedNanos) {}
+
     private final ActorSystem<?> system;
     private final AdminBackend backend;
     private final OpenStreams streams;
     private final Duration keepAlive;
+    private final Duration overdueAfter;
+
     /** Pending queries by ID. */
     private final Map<String, CompletableFuture<byte[]>> open = new ConcurrentHashMap<>();
 
@@ -46,6 +51,7 @@ final class QuestionRoutes extends AllDirectives {
         this.backend = backend;
         this.streams = streams;
         this.keepAlive = HttpSettings.keepAlive(settings);
+        this.overdueAfter = settings.requestTimeout();
         backend.left().thenRun(left::shutdown);
     }
 
@@ -70,7 +76,7 @@ final class QuestionRoutes extends AllDirectives {
                     .watchTermination(Keep.both())
                     .preMaterialize(system);
             BoundedSourceQueue<QuestionLine> queue = running.first().first();
-            Map<String, CompletableFuture<byte[]>> own = new ConcurrentHashMap<>();
+            Map<String, Pending> own = new ConcurrentHashMap<>();
             AutoCloseable answering = backend.questions(topic).answerLater(question -> asked(question, queue, own));
             // The queue also ends if the response is never sent, at its subscription timeout or with the ActorSystem.
             running.first().second().whenComplete((done, failure) -> end(answering, own));
@@ -82,10 +88,18 @@ final class QuestionRoutes extends AllDirectives {
 
     @SuppressWarnings("FutureReturnValueIgnored") // the caller observes the future itself; the callback only cleans up
     private CompletionStage<byte[]> asked(
-            byte[] question, BoundedSourceQueue<QuestionLine> to, Map<String, CompletableFuture<byte[]>> own) {
+            byte[] question, BoundedSourceQueue<QuestionLine> to, Map<String, Pending> own) {
         String id = UUID.randomUUID().toString();
         CompletableFuture<byte[]> answer = new CompletableFuture<>();
-        own.put(id, answer);
+        long nowNanos = System.nanoTime();
+        if (own.size() >= WAITING_MAX) {
+            // Skipped queries and lost responses would otherwise occupy their places until the responder reconnects.
+            own.values().stream()
+                    .max(Comparator.comparingLong(pending -> nowNanos - pending.askedNanos()))
+                    .filter(oldest -> nowNanos - oldest.askedNanos() >= overdueAfter.toNanos())
+                    .ifPresent(oldest -> failAtLimit(oldest.answer()));
+        }
+        own.put(id, new Pending(answer, nowNanos));
         open.put(id, answer);
         answer.whenComplete((value, failure) -> {
             own.remove(id);
@@ -94,19 +108,24 @@ final class QuestionRoutes extends AllDirectives {
         boolean isAccepted = own.size() <= WAITING_MAX
                 && to.offer(QuestionLine.of(id, question)).isEnqueued();
         if (!isAccepted) {
-            answer.completeExceptionally(
-                    new OverlayException("the responder has " + WAITING_MAX + " unanswered queries"));
+            failAtLimit(answer);
         }
         return answer;
     }
 
-    private static void end(AutoCloseable answering, Map<String, CompletableFuture<byte[]>> own) {
+    private static void failAtLimit(CompletableFuture<byte[]> answer) {
+        answer.completeExceptionally(new OverlayException("the responder has " + WAITING_MAX + " unanswered queries"));
+    }
+
+    private static void end(AutoCloseable answering, Map<String, Pending> own) {
         try {
             answering.close();
         } catch (Exception e) {
             throw new IllegalStateException(e);
         }
-        own.values().forEach(answer -> answer.completeExceptionally(new OverlayException("the responder has stopped")));
+        own.values()
+                .forEach(pending ->
+                        pending.answer().completeExceptionally(new OverlayException("the responder has stopped")));
     }
 
     /** Completes a pending query. */

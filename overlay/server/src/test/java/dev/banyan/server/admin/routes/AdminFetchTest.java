@@ -11,6 +11,7 @@ import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Iterator;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -79,6 +80,20 @@ class AdminFetchTest {
         node.backend.preload = () -> CompletableFuture.failedFuture(new OverlayException("status 404"));
         HttpResponse<String> answer = node.post("/v1/preload", "{\"url\": \"http://h/f\"}");
         assertThat(answer.statusCode()).isEqualTo(409);
+        assertThat(answer.body()).isEqualTo("{\"error\":\"status 404\"}");
+    }
+
+    @Test
+    @Tag("long")
+    void aFetchThatOutlastsTheIdleTimeoutGetsItsResponse() throws Exception {
+        node.backend.fetch = () -> CompletableFuture.supplyAsync(
+                () -> {
+                    throw new OverlayException("status 404");
+                },
+                CompletableFuture.delayedExecutor(5, TimeUnit.SECONDS));
+
+        HttpResponse<String> answer = node.post("/v1/fetch", "{\"url\": \"http://h/f\"}");
+
         assertThat(answer.body()).isEqualTo("{\"error\":\"status 404\"}");
     }
 

@@ -1,17 +1,23 @@
 package dev.banyan.server.admin.routes;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
+import dev.banyan.overlay.Questions;
 import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.javadsl.Behaviors;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.stream.javadsl.Sink;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class QuestionRoutesTest {
@@ -52,5 +58,31 @@ class QuestionRoutesTest {
     private void awaitAnotherResponder() {
         await().untilAsserted(() -> assertThatNoException()
                 .isThrownBy(() -> backend.questions("load").answerLater(CompletableFuture::completedFuture)));
+    }
+
+    private static CompletableFuture<?> ask(Questions<byte[], byte[]> topic) {
+        return topic.query(new byte[] {'?'}, Duration.ofHours(1), List.of()).toCompletableFuture();
+    }
+
+    @Test
+    @Tag("long")
+    void aResponderThatHasSkippedManyQueriesReceivesNewOnes() throws Exception {
+        AdminSettings settings = new AdminSettings(
+                "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(10), AdminNode.STREAM_LIMIT);
+        try (AdminNode node = new AdminNode(settings);
+                Stream<String> lines = node.open("/v1/questions/load").body()) {
+            Iterator<String> queries = lines.filter(line -> !line.isBlank()).iterator();
+            Questions<byte[], byte[]> topic = node.backend.questions("load");
+            List<CompletableFuture<?>> skipped = Stream.<CompletableFuture<?>>generate(() -> ask(topic))
+                    .limit(100)
+                    .toList();
+            skipped.forEach(query -> queries.next());
+
+            await().until(() -> !ask(topic).isDone() && skipped.get(0).isDone());
+
+            String id = AdminNode.json(queries.next()).path("id").asText();
+            String answer = "{\"id\": \"" + id + "\", \"answer\": \"1\"}";
+            assertThat(node.post("/v1/answers", answer).statusCode()).isEqualTo(200);
+        }
     }
 }
