@@ -290,7 +290,7 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .onMessage(Look.class, this::onLook)
                 .onMessage(Leaving.class, this::onLeaving)
                 .onMessage(Hailed.class, this::onHailed)
-                .onMessage(HailAnswered.class, m -> met(m.address(), m.greeting()))
+                .onMessage(HailAnswered.class, m -> met(m.address(), m.greeting(), true))
                 .onMessage(GroupsAsked.class, this::onGroupsAsked)
                 .onMessage(GroupsTold.class, this::onGroupsTold)
                 .onMessage(Looked.class, m -> run(wiring.core().looked(m.address(), m.obstacle())))
@@ -363,10 +363,10 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
         probed.replyTo()
                 .tell(new HailAnswered(
                         address(), nobody(), Optional.of(greeting()), Optional.of(System.currentTimeMillis())));
-        return met(probed.address(), probed.greeting());
+        return met(probed.address(), probed.greeting(), false);
     }
 
-    private Behavior<Command> met(String address, Optional<Greeting> greeting) {
+    private Behavior<Command> met(String address, Optional<Greeting> greeting, boolean isResponse) {
         stoppedPeers.responded(address);
         WireVersions versions = greeting.map(Greeting::versions).orElse(WireVersions.UNTOLD);
         CoreNodes coreNodes = wiring.coreNodes();
@@ -381,11 +381,12 @@ public final class Membership extends AbstractBehavior<Membership.Command> {
                 .versions()
                 .obstacle("this node at " + address(), versions, "the node at " + address)
                 .map(text -> WireVersions.OWN.meets(versions) ? text + BECAUSE_OF_EDGES : text);
-        return run(
-                obstacle.isPresent()
-                        ? wiring.core().unfit(address, obstacle.get())
-                        : wiring.core()
-                                .met(now(), address, greeting.orElseThrow().cluster()));
+        MembershipCore core = wiring.core();
+        if (obstacle.isPresent()) {
+            return run(core.unfit(address, obstacle.get()));
+        }
+        ClusterSize other = greeting.orElseThrow().cluster();
+        return run(isResponse ? core.met(now(), address, other) : core.probedBy(now(), address, other));
     }
 
     private Greeting greeting() {

@@ -53,6 +53,8 @@ final class ClusterSearch {
     private final TreeMap<String, String> unfit = new TreeMap<>();
     /** Places that answered that they are in no cluster. */
     private final Set<String> idle = new TreeSet<>();
+    /** When each earlier seed was first seen searching. */
+    private final TreeMap<String, Long> yieldedSince = new TreeMap<>();
 
     /** Where the cluster may be, the most likely address first. */
     private List<String> asked = List.of();
@@ -105,6 +107,7 @@ final class ClusterSearch {
         joinedNanos = null;
         quarantined = null;
         idle.clear();
+        yieldedSince.clear();
         obstacles.clear();
         held = false;
         founding.begin();
@@ -164,8 +167,9 @@ final class ClusterSearch {
      *
      * @param inCluster whether it is in a cluster
      * @param searching whether this node looks for one
+     * @param isResponse false for a probe, which may have been queued before its sender founded a cluster
      */
-    void met(long nowNanos, String address, boolean inCluster, boolean searching) {
+    void met(long nowNanos, String address, boolean inCluster, boolean searching, boolean isResponse) {
         unfit.remove(address);
         probes.answered(nowNanos, address);
         if (inCluster) {
@@ -175,7 +179,23 @@ final class ClusterSearch {
                 joinAt(nowNanos, address);
             }
         } else if (askedSet.contains(address)) {
-            idle.add(address);
+            if (isResponse) {
+                idle.add(address);
+            }
+            yieldTo(nowNanos, address);
+        }
+    }
+
+    /**
+     * An earlier seed founds a cluster as soon as it learns that this node has none, so this node's turn restarts. That is bounded, because the
+     * other node may have a different list of seeds, and wait for this one.
+     */
+    private void yieldTo(long nowNanos, String address) {
+        if (!wasMember && places.isEarlierSeed(address)) {
+            long since = yieldedSince.computeIfAbsent(address, seed -> nowNanos);
+            if (nowNanos - since < settings.foundAfter().toNanos()) {
+                turnsBeganNanos = nowNanos;
+            }
         }
     }
 

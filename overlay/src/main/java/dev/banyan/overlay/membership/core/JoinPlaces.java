@@ -77,6 +77,12 @@ final class JoinPlaces {
         return seeds.isEmpty() || seeds.get(0).equals(self.address());
     }
 
+    /** Whether the address is a seed whose {@link #turn} precedes this node's. */
+    boolean isEarlierSeed(String address) {
+        int index = seeds.indexOf(address);
+        return index >= 0 && !seeds.subList(0, index).contains(self.address());
+    }
+
     /** Whether this node was in a cluster before, or another seed should have founded one. */
     boolean expectsCluster() {
         return !isFirst() || !former.isEmpty();

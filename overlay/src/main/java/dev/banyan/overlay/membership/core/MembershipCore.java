@@ -252,14 +252,23 @@ public final class MembershipCore {
     }
 
     /**
-     * Another node was probed and answers, or it probes.
+     * Another node has responded to a probe.
      *
      * @param address where it is
      * @param other its cluster, perhaps another one than that of this node; nobody if it is in none
      */
     public List<MembershipEffect> met(long nowNanos, String address, ClusterSize other) {
+        return heardFrom(nowNanos, address, other, true);
+    }
+
+    /** Another node has sent a probe. The parameters are those of {@link #met}. */
+    public List<MembershipEffect> probedBy(long nowNanos, String address, ClusterSize other) {
+        return heardFrom(nowNanos, address, other, false);
+    }
+
+    private List<MembershipEffect> heardFrom(long nowNanos, String address, ClusterSize other, boolean isResponse) {
         givenUp.remove(address);
-        search.met(nowNanos, address, other.members() > 0, isSearching());
+        search.met(nowNanos, address, other.members() > 0, isSearching(), isResponse);
         boolean stranger = !addresses.contains(address) && !address.equals(self.address());
         if (isSettled() && stranger && other.isLargerThan(size())) {
             search.aimAt(address);

@@ -449,6 +449,36 @@ class MembershipCoreTest {
     }
 
     @Test
+    void aSeedLeavesFoundingToAnEarlierSeedThatStartsJustBeforeItsTurn() {
+        MembershipCore second = starting("b:1", THREE);
+        second.met(TimeUnit.SECONDS.toNanos(4), "a:1", new ClusterSize(0, "a:1"));
+        second.met(TimeUnit.SECONDS.toNanos(4), "c:1", new ClusterSize(0, "c:1"));
+
+        assertThat(IntStream.range(5, 60).filter(at -> foundsAt(second, at, PortState.OPEN)))
+                .containsExactly(4 + 5);
+    }
+
+    @Test
+    void anEarlierSeedThatKeepsSearchingDelaysFoundingForALimitedTime() {
+        MembershipCore second = starting("b:1", THREE);
+
+        int founded = foundsAfter(second, at -> {
+            second.met(TimeUnit.SECONDS.toNanos(at), "a:1", new ClusterSize(0, "a:1"));
+            return PortState.CLOSED;
+        });
+
+        assertThat(founded).isEqualTo(15 + 5);
+    }
+
+    @Test
+    void aQueuedProbeDoesNotShowThatItsSenderIsStillWithoutACluster() {
+        MembershipCore first = starting("a:1", List.of("a:1", "b:1"));
+        first.probedBy(0, "b:1", new ClusterSize(0, "b:1"));
+
+        assertThat(IntStream.range(1, 60)).noneMatch(at -> foundsAt(first, at, PortState.OPEN));
+    }
+
+    @Test
     void anotherNodeThatLooksForAClusterIsNoAnswer() {
         MembershipCore second = starting("b:1", List.of("a:1", "b:1"));
         second.met(TimeUnit.SECONDS.toNanos(2), "c:1", new ClusterSize(0, "c:1"));
