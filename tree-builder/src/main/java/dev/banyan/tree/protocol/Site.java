@@ -82,8 +82,19 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
     /** Orders by path, so that the sites of each region are adjacent. */
     @Override
     public int compareTo(Site other) {
-        int byPath = (path + "/").compareTo(other.path + "/");
+        int byPath = path.equals(other.path) ? 0 : (path + "/").compareTo(other.path + "/");
         return byPath != 0 ? byPath : Boolean.compare(inferred, other.inferred);
+    }
+
+    /** The generated method is slow until it is compiled, and the first plan of a large group calls it for every pair of siblings. */
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Site site && inferred == site.inferred && path.equals(site.path);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * path.hashCode() + Boolean.hashCode(inferred);
     }
 
     /** How long it is in a message, in bytes. */

@@ -49,18 +49,23 @@ public record Route(NodeId node, boolean seated, boolean recipient, List<List<Pe
                 next.ifPresent(found::add);
             }
             named.addAll(found);
-            candidates.add(
-                    found.stream().map(peer -> whole.peer(peer).orElseThrow()).toList());
+            List<Peer> peers = new ArrayList<>(found.size());
+            for (NodeId peer : found) {
+                peers.add(whole.peer(peer).orElseThrow());
+            }
+            candidates.add(List.copyOf(peers));
         }
-        List<Peer> children = seat.map(plan.substitutes()::childrenOf).orElse(List.of()).stream()
-                .map(plan.seats()::get)
-                .filter(child -> child.node().isDialable())
-                .filter(child -> !node.isDialable()
-                        || named.contains(child.node())
-                        || !child.siteOrNone().equals(member.site()))
-                .limit(CHILDREN_MAX)
-                .map(child -> new Peer(child.node(), child.dataAddress(), child.site()))
-                .toList();
+        // Loops, because the first plan of a JVM runs this for every member before streams are compiled.
+        List<Peer> children = new ArrayList<>();
+        for (int index : seat.map(plan.substitutes()::childrenOf).orElse(List.of())) {
+            StripePlan.Seat child = plan.seats().get(index);
+            boolean matters = !node.isDialable()
+                    || named.contains(child.node())
+                    || !child.siteOrNone().equals(member.site());
+            if (matters && child.node().isDialable() && children.size() < CHILDREN_MAX) {
+                children.add(new Peer(child.node(), child.dataAddress(), child.site()));
+            }
+        }
         return new Route(node, seat.isPresent(), recipient, candidates, children);
     }
 

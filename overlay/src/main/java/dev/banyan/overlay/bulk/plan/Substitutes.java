@@ -5,6 +5,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,12 @@ final class Substitutes {
     /** By parent, its children in any stripe, in the order of the seats. */
     private final Map<Integer, List<Integer>> children = new LinkedHashMap<>();
 
+    /** The seats that have children. */
+    private final BitSet relaying = new BitSet();
+
+    /** By seat. */
+    private final Site[] sites;
+
     /** By site, the members that serve its newcomers while none is lost. */
     private final Map<Site, List<NodeId>> serving = new LinkedHashMap<>();
 
@@ -41,6 +48,11 @@ final class Substitutes {
                 }
             }
         }
+        this.sites = new Site[seats.size()];
+        for (int seat = 0; seat < seats.size(); seat++) {
+            sites[seat] = seats.get(seat).siteOrNone();
+            relaying.set(seat, children.containsKey(seat));
+        }
     }
 
     /** The children of a seat in any stripe. */
@@ -49,11 +61,11 @@ final class Substitutes {
     }
 
     private boolean relays(int seat) {
-        return children.containsKey(seat);
+        return relaying.get(seat);
     }
 
     private Site site(int seat) {
-        return seats.get(seat).siteOrNone();
+        return sites[seat];
     }
 
     private NodeId node(int seat) {
@@ -108,8 +120,8 @@ final class Substitutes {
         // A second copy over an expensive link is worse than a leaf that relays.
         boolean leafServes =
                 !relays(seat) && isEntry(parent, stripe) && site(parent).equals(site(seat));
-        return last(leafServes ? leavesInFront : List.of(), Comparator.naturalOrder(), lost)
-                .or(() -> inEarlierSite(seat, parent, elsewhere, lost));
+        Optional<NodeId> leaf = leafServes ? last(leavesInFront, Comparator.naturalOrder(), lost) : Optional.empty();
+        return leaf.isPresent() ? leaf : inEarlierSite(seat, parent, elsewhere, lost);
     }
 
     private boolean isEntry(int seat, int stripe) {
