@@ -52,6 +52,7 @@ public final class Renewal {
     private volatile Optional<IssuerLocation> issuer;
     private volatile Optional<String> problem = Optional.empty();
     private volatile @Nullable Function<byte[], EnrolResponse> local;
+    private volatile boolean stopped;
 
     // Guarded by this object.
     private Optional<Declaration> declared = Optional.empty();
@@ -121,6 +122,11 @@ public final class Renewal {
         }
     }
 
+    /** Discards all later responses of the issuer, because another node may own the state directory by then. Does not block. */
+    public void stop() {
+        stopped = true;
+    }
+
     /** Empty if no issuer is known. */
     public Optional<Status> status(X509Certificate own) {
         Instant due = dueAt(own);
@@ -167,7 +173,7 @@ public final class Renewal {
                         .toNanos());
         notBeforeNanos = now + ThreadLocalRandom.current().nextLong(retryNanos / 2, retryNanos);
         problem = Optional.of(reason);
-        if (isDue && now - warnNanos >= 0) {
+        if (isDue && !stopped && now - warnNanos >= 0) {
             warnNanos = now + WARN_EVERY.toNanos();
             LOG.warn(
                     "node {} cannot renew its certificate, which expires at {}, and keeps trying: {}",
@@ -221,6 +227,10 @@ public final class Renewal {
         EnrolResponse.Granted granted = handler == null
                 ? new IssuerClient(location).request(request)
                 : IssuerClient.granted(handler.apply(request));
+        if (stopped) {
+            // As after a lost response, the next start repeats the request with the stored key.
+            throw new IOException("the node has stopped");
+        }
         identity.remember(location, declaration);
         return granted;
     }

@@ -269,6 +269,9 @@ public final class NodeTrust {
                 LOG.error("node {} cannot use its renewed certificate: {}", self, e.getMessage());
             }
         }
+        if (stopped) {
+            return;
+        }
         own.watch().look();
         List<X509Certificate> authorities = own.tls().trust().trusted();
         if (!authorities.equals(knownAuthorities)) {
@@ -306,6 +309,7 @@ public final class NodeTrust {
     /** Starts no further maintenance. Completes when a running one, which may write to the state directory, has ended. */
     synchronized CompletableFuture<Void> stopMaintenance() {
         stopped = true;
+        renewal.ifPresent(Renewal::stop);
         return maintained;
     }
 

@@ -142,6 +142,21 @@ class KeyReplacementTest {
     }
 
     @Test
+    void aResponseThatArrivesAfterTheNodeHasStoppedIsLeftToTheNextStart() throws IOException {
+        now = now.plus(Duration.ofDays(1));
+        Renewal renewal = new Renewal("web", identity, () -> now);
+        renewal.useLocal(request -> {
+            renewal.stop();
+            return handle(request);
+        });
+
+        assertThatThrownBy(() -> renewal.renew(files, NOTHING)).hasMessage("the node has stopped");
+
+        assertThat(stored()).isEqualTo(first);
+        assertThat(renew().key()).isNotEqualTo(first.key());
+    }
+
+    @Test
     void aMachineWhoseResponseWasLostCanJoinAgainUnderItsName() throws IOException {
         Optional<KeyPair> next = KeyReplacement.begin(files).next();
         request(first, next);
