@@ -6,9 +6,11 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -45,6 +47,9 @@ final class GatedListener extends AbstractActorWithTimers {
 
     record Authenticated(InetSocketAddress peer) {}
 
+    /** See {@link PortGate#authenticatedWithin}. */
+    record AuthenticatedWithin(InetSocketAddress peer, int quota) {}
+
     record EngineCreated(SSLEngine engine) {}
 
     record SessionVerified(SSLSession session) {}
@@ -63,6 +68,7 @@ final class GatedListener extends AbstractActorWithTimers {
     private final PendingConnections<ActorRef> slots;
     private final Map<ActorRef, InetSocketAddress> pending = new HashMap<>();
     private final Map<ActorRef, SSLEngine> engines = new HashMap<>();
+    private final Set<ActorRef> withinQuota = new HashSet<>();
     private final Queue<Ready> waiting = new ArrayDeque<>();
     private final WarningBackoff warnings = new WarningBackoff();
     private ActorRef listener = getContext().getSystem().deadLetters();
@@ -121,6 +127,7 @@ final class GatedListener extends AbstractActorWithTimers {
                 .match(Ready.class, this::ready)
                 .match(Requested.class, request -> forPeer(request.peer(), this::startTimeout))
                 .match(Authenticated.class, known -> forPeer(known.peer(), this::release))
+                .match(AuthenticatedWithin.class, this::releaseWithinQuota)
                 .match(EngineCreated.class, created -> engineCreated(created.engine()))
                 .match(SessionVerified.class, verified -> sessionVerified(verified.session()))
                 .match(TimedOut.class, late -> timedOut(late.connection()))
@@ -194,6 +201,15 @@ final class GatedListener extends AbstractActorWithTimers {
         keysOf(engines, engine -> engine.getSession().equals(session)).forEach(this::release);
     }
 
+    private void releaseWithinQuota(AuthenticatedWithin known) {
+        if (withinQuota.size() < known.quota()) {
+            forPeer(known.peer(), connection -> {
+                withinQuota.add(connection);
+                release(connection);
+            });
+        }
+    }
+
     private void forPeer(InetSocketAddress peer, Consumer<ActorRef> action) {
         keysOf(pending, peer::equals).forEach(action);
     }
@@ -246,6 +262,7 @@ final class GatedListener extends AbstractActorWithTimers {
 
     private void forget(ActorRef connection) {
         release(connection);
+        withinQuota.remove(connection);
         waiting.removeIf(next -> next.connection().equals(connection));
     }
 

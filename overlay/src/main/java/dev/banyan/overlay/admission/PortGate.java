@@ -57,6 +57,11 @@ public final class PortGate extends Inet.AbstractSocketOption {
         tell(new GatedListener.Authenticated(peer));
     }
 
+    /** As {@link #authenticated}, unless this method has exempted {@code quota} open connections already. */
+    public void authenticatedWithin(InetSocketAddress peer, int quota) {
+        tell(new GatedListener.AuthenticatedWithin(peer, quota));
+    }
+
     /** Lets the connection from this peer be silent until its response is ready. */
     public void hold(InetSocketAddress peer, CompletionStage<?> response) {
         held.put(peer, response);

@@ -16,6 +16,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -93,6 +94,33 @@ class IdleConnectionsTest {
                             .openConnection()
                             .getHeaderField(0))
                     .startsWith("HTTP/1.1 ");
+        }
+    }
+
+    @Test
+    void theReadOnlyTokenCannotOccupyAllAdminConnections() throws Exception {
+        String token = "0123456789abcdef".repeat(4);
+        Path tokenFile = Files.writeString(Files.createTempFile(directory, "read", ".token"), token);
+        OverlaySettings settings = Nodes.settings("a")
+                .with("banyan.state-directory", directory)
+                .with("banyan.admin.read-token-file", tokenFile)
+                .with("banyan.admin.subscriber-limit", 1)
+                // No connection may become free by its idle timeout.
+                .with("banyan.admin.request-timeout", "10m");
+        int quota = 2 + 256;
+        try (StandaloneNode node = StandaloneNode.start(settings)) {
+            String address =
+                    Files.readString(directory.resolve("admin.address")).strip();
+            String request = "GET /v1/status HTTP/1.1\r\nHost: web-1\r\nAuthorization: Bearer " + token + "\r\n\r\n";
+
+            for (int i = 0; i < quota + FLOOD; i++) {
+                flood(address, 1, request.getBytes(StandardCharsets.US_ASCII));
+                SocketChannel latest = sockets.get(i);
+                await().pollInterval(Duration.ofMillis(1)).until(() -> latest.read(ByteBuffer.allocate(1)) > 0);
+            }
+
+            await().until(() -> openCount() == quota + PendingConnections.LIMIT);
+            assertThat(sockets.subList(0, quota)).allMatch(IdleConnectionsTest::isOpen);
         }
     }
 

@@ -104,7 +104,7 @@ final class AdminRoutes extends AllDirectives {
             peer(request).ifPresent(gate::requested);
             Optional<TopicAccess> application = bearer(request).flatMap(topicTokens::find);
             if (application.isPresent()) {
-                peer(request).ifPresent(gate::authenticated);
+                peer(request).ifPresent(this::admitRestricted);
                 return concat(topics(request, application.get()), health(), complete(ErrorResponses.topicsOnly()));
             }
             // A page that has rebound its name to this address cannot know a token.
@@ -531,7 +531,7 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route pathsOf(Scope scope, HttpRequest request) {
-        peer(request).ifPresent(gate::authenticated);
+        peer(request).ifPresent(scope == Scope.ALL ? gate::authenticated : this::admitRestricted);
         return scope == Scope.ALL
                 ? concat(
                         reports(),
@@ -544,6 +544,11 @@ final class AdminRoutes extends AllDirectives {
                         commands(),
                         deploymentCommands())
                 : concat(reports(), transfers(), values(), deployments(), complete(ErrorResponses.readOnly()));
+    }
+
+    /** Clients with restricted tokens must not occupy the connections that the administrator and health probes need. */
+    private void admitRestricted(InetSocketAddress peer) {
+        gate.authenticatedWithin(peer, HttpSettings.restrictedConnectionsMax(settings));
     }
 
     private static Optional<InetSocketAddress> peer(HttpRequest request) {

@@ -52,9 +52,13 @@ final class HttpSettings {
                         StatusCodes.SERVICE_UNAVAILABLE, "the node is stopping; retry after it has restarted"));
     }
 
-    /** A subscriber may have a second connection for its acknowledgements. */
     static int connectionsMax(AdminSettings settings) {
-        return CONNECTIONS_MAX + PendingConnections.LIMIT + 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX;
+        return CONNECTIONS_MAX + PendingConnections.LIMIT + restrictedConnectionsMax(settings);
+    }
+
+    /** The quota of topic tokens and the read-only token. A subscriber may have a second connection for its acknowledgements. */
+    static int restrictedConnectionsMax(AdminSettings settings) {
+        return 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX;
     }
 
     /** Longest time for which a connection may be silent, or an unauthenticated one go without a complete request. */
