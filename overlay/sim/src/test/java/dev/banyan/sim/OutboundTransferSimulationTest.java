@@ -86,6 +86,15 @@ class OutboundTransferSimulationTest {
             return transfers.outcome(id).orElseThrow();
         }
 
+        void assertCutOff(List<Integer> expected) {
+            assertThat(outcome().unverified())
+                    .as(members.rerun())
+                    .allMatch(entry -> entry.state() instanceof MemberState.Failed failed
+                            && failed.reason().endsWith("banyan.link.inbound = off"))
+                    .map(entry -> SimNames.index(entry.node()))
+                    .containsExactlyInAnyOrderElementsOf(expected);
+        }
+
         /** A member that takes chunks from the source. */
         int firstRelay() {
             return members.group.alive().stream()
@@ -170,9 +179,59 @@ class OutboundTransferSimulationTest {
 
         members.simulation.runFor(Duration.ofSeconds(30));
 
-        assertThat(sent.outcome().sourceFailure())
-                .as(members.rerun())
-                .hasValueSatisfying(reason -> assertThat(reason).endsWith("banyan.link.inbound = off"));
+        sent.assertCutOff(List.of(8, 9));
+    }
+
+    /** Returns the edge nodes that accept connections and have no children, so that no tree link connects two of them. */
+    private static List<Integer> leaves(OutboundGroup members) {
+        List<NodeId> parents = members.group.alive().stream()
+                .flatMap(node -> node.attachment().parent().stream())
+                .toList();
+        return members.group.alive().stream()
+                .filter(node -> node.id().isEdge() && node.id().isDialable() && !parents.contains(node.id()))
+                .map(SimNode::index)
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void onlyTheRecipientsBehindAFirewallFailAndTheyCatchUpWhenItOpens(long seed) {
+        OutboundGroup members = group(seed, 20, 0);
+        List<Integer> leaves = leaves(members);
+        List<Integer> blocked = leaves.subList(3, seed % 2 == 0 ? 4 : 6);
+        var firewall = members.simulation.partition(leaves.subList(0, 3), blocked);
+        Sent sent = Sent.to(members, leaves.get(0), leaves.subList(1, 3 + blocked.size()));
+
+        members.simulation.runFor(Duration.ofSeconds(60));
+
+        sent.assertCutOff(blocked);
+        members.simulation.heal(firewall);
+        sent.await();
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aRecipientFailsIfASourceThatOnlyDialsOutCannotConnectToIt(long seed) {
+        OutboundGroup members = groupWithBlockedMember(seed);
+        Sent sent = Sent.to(members, 8, List.of(10));
+
+        members.simulation.runFor(Duration.ofSeconds(30));
+
+        sent.assertCutOff(List.of(10));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void noRecipientFailsBecauseTheSourceWasPaused(long seed) {
+        OutboundGroup members = group(seed, 8, 2);
+        Sent sent = Sent.to(members, 7, List.of(5, 6, 8));
+        members.simulation.runFor(Duration.ofMillis(200));
+
+        members.simulation.freeze(7);
+        members.simulation.runFor(Duration.ofSeconds(90));
+        members.simulation.thaw(7);
+
+        assertThat(sent.outcome().unverified()).as(members.rerun()).isEmpty();
     }
 
     @ParameterizedTest

@@ -154,6 +154,10 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                 new TransferMessage.SlotGranted(SOURCE, 9, new SiteSlot(5_000_000, 400_000_000, 1 << 20)),
                 new TransferMessage.Reachability(SOURCE, new NodeId("quito", 2, "h:1"), false),
                 new TransferMessage.RouteWanted(ID, SOURCE),
+                new TransferMessage.Results(
+                        ID,
+                        List.of(new ResultEntry(SOURCE, 2, new MemberState.Receiving(5, Optional.of(true)))),
+                        false),
                 new TransferMessage.RecipientsNamed(ID, List.of("quito", "bern")),
                 new TransferMessage.Progress(ID, 1L << 40),
                 new TransferMessage.ContentKept("key", SOURCE, Optional.of(Site.around("lima"))),

@@ -43,6 +43,7 @@ final class ResultReports {
     private final LeaveAcknowledgements farewells = new LeaveAcknowledgements();
 
     private MemberState own = new MemberState.Receiving(0);
+    private boolean cutOff;
     private boolean fileLost;
     private boolean ownUnreported;
     private long version;
@@ -161,15 +162,15 @@ final class ResultReports {
         return sourceFailure.isPresent() || (!grows && results.isComplete());
     }
 
-    /** Whether members have started, and none has any content. One that had it before can supply the others without the source. */
-    boolean isStuckAtStart() {
-        TransferOutcome outcome = outcome();
-        List<MemberState> receiving = outcome.unverified().stream()
-                .map(ResultEntry::state)
-                .filter(MemberState.Receiving.class::isInstance)
-                .distinct()
-                .toList();
-        return outcome.verifiedCount() == 0 && receiving.equals(List.of(new MemberState.Receiving(0)));
+    /** At the source: whether it has all of the file, and results are outstanding. */
+    boolean awaitsOnlyMembers() {
+        return !grows && !isComplete();
+    }
+
+    /** Sets {@link MemberState.Receiving#cutOff} in this node's reports. */
+    void cutOff(boolean isCutOff) {
+        ownUnreported |= takes && cutOff != isCutOff && !own.isFinal();
+        cutOff = isCutOff;
     }
 
     /** At the source: whether that cannot go on. */
@@ -313,7 +314,10 @@ final class ResultReports {
             ownUnreported = false;
             reportedNanos = nowNanos;
             version++;
-            results.merge(new ResultEntry(self, version, own), nowNanos);
+            MemberState state = cutOff && own instanceof MemberState.Receiving receiving
+                    ? new MemberState.Receiving(receiving.verifiedBytes(), Optional.of(true))
+                    : own;
+            results.merge(new ResultEntry(self, version, state), nowNanos);
         }
         if (leaving && !farewellSaid && results.hasEndedAt(self)) {
             farewellSaid = true;

@@ -133,7 +133,7 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
             transfer.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
-            transfer.firstLink.linkOpened();
+            transfer.linkTimeout.linkOpened(peer);
             upstreams.reached(transfer, peer, nowNanos);
         }
         return update(nowNanos);
@@ -148,6 +148,7 @@ public final class TransferCoordinator {
                             nowNanos,
                             settings.redialMin().toNanos(),
                             settings.redialMax().toNanos()));
+            transfer.linkTimeout.linkClosed(peer);
             switch (closing) {
                 case ORDERLY -> {}
                 case LOST -> upstreams.lost(transfer, peer, nowNanos);
@@ -162,6 +163,7 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
             transfer.redial(peer).ifPresent(Redial::done);
+            transfer.linkTimeout.linkClosed(peer);
         }
         effects.add(new CoordinatorEffect.CloseBulkLinks(id, peer));
         return update(nowNanos);
@@ -460,7 +462,7 @@ public final class TransferCoordinator {
         if (!silent.isEmpty()) {
             lifecycle.missed(transfer, silent);
         }
-        transfer.failIfUnreachable(nowNanos);
+        transfer.checkConnectivity(nowNanos);
         transfer.endWhenKept(nowNanos);
         if (transfer.overdue(nowNanos).isPresent() && lifecycle.sparesActive(transfer)) {
             transfer.prolong(nowNanos);

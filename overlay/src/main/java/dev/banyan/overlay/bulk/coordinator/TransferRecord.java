@@ -4,7 +4,6 @@ import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
-import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.tree.protocol.LinkRole;
@@ -54,7 +53,7 @@ final class TransferRecord {
 
     final PlanSchedule schedule;
     final RouteState routes = new RouteState();
-    final FirstLinkTimeout firstLink = new FirstLinkTimeout();
+    final LinkTimeout linkTimeout;
 
     /** This node's part of the plan in force; null before there is one. */
     @Nullable
@@ -157,7 +156,11 @@ final class TransferRecord {
         this.takesPart = header.involves(neighbourhood.self);
         this.limit = limit;
         this.settings = settings;
-        this.results = new ResultReports(neighbourhood.self, header, settings, changed);
+        this.linkTimeout = new LinkTimeout(header.fileBytes());
+        this.results = new ResultReports(neighbourhood.self, header, settings, () -> {
+            linkTimeout.restart();
+            changed.run();
+        });
         this.againWaitNanos = settings.redialMax().toNanos();
         this.schedule = new PlanSchedule(
                 new StripePlanner(header, settings.chainReceiversMax()),
@@ -359,21 +362,19 @@ final class TransferRecord {
         }
     }
 
-    /** At the source of a send to selected members: fails it if they know of it and cannot connect. */
-    void failIfUnreachable(long nowNanos) {
-        if (!isSource || !firstLink.isPending() || header.isForAll() || header.isOpen()) {
+    /** In a send to selected members, a recipient reports whether it is cut off, and the source applies the {@link LinkTimeout}. */
+    void checkConnectivity(long nowNanos) {
+        if (header.isForAll() || header.isOpen()) {
             return;
         }
-        boolean expectsLink = neighbourhood.self.isDialable()
-                && routing != null
-                && !partners.isEmpty()
-                && inlinePeers.isEmpty()
-                // A rollback has no content, and its recipients may be downloading the version elsewhere.
-                && header.fileBytes() > 0
-                && !results.isComplete()
-                && results.isStuckAtStart();
-        if (firstLink.advance(nowNanos, expectsLink)) {
-            results.own(new MemberState.Failed(FirstLinkTimeout.REASON));
+        boolean wentInline = !inlinePeers.isEmpty();
+        if (!isSource) {
+            results.cutOff(!wentInline && !lostUpstreams.isEmpty() && upstreams.contains(Optional.<NodeId>empty()));
+        } else if (linkTimeout.advance(
+                nowNanos, routing != null && !partners.isEmpty() && results.awaitsOnlyMembers())) {
+            linkTimeout
+                    .expire(results.outcome(), wentInline, lostUpstreams)
+                    .forEach(failure -> results.merge(failure, nowNanos));
         }
     }
 

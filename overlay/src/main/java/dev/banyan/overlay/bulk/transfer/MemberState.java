@@ -15,8 +15,17 @@ public sealed interface MemberState {
         }
     }
 
-    /** The member has so many bytes verified; at the source 0. */
-    record Receiving(long verifiedBytes) implements MemberState {
+    /**
+     * The member has so many bytes verified; at the source 0.
+     *
+     * @param cutOff present if the member, in a transfer to selected members, can connect to no upstream of a stripe
+     */
+    record Receiving(long verifiedBytes, Optional<Boolean> cutOff) implements MemberState {
+        /** For a member that is not cut off. */
+        public Receiving(long verifiedBytes) {
+            this(verifiedBytes, Optional.empty());
+        }
+
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.receiving(this);

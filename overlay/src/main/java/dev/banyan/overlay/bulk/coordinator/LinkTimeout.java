@@ -1,0 +1,89 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Detects, at the source, recipients that have no path to the content. A transfer to selected members has no fallback to the tree links, so it
+ * would wait for them forever.
+ *
+ * <p>The timeout runs while the source has no bulk link and no result changes. That also holds while recipients unpack or search their files, so
+ * they fail only if there is evidence of a failed connection. Recipients do not decide this, because they cannot tell a blocked source from a
+ * paused one.
+ */
+final class LinkTimeout {
+    /** Outlasts several dials, and the replacement of the root or of a frozen recipient. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+    /** A waiting source is updated every second. During a longer gap, it was paused and could not accept links. */
+    private static final Duration GAP_MAX = Duration.ofSeconds(2);
+
+    private static final MemberState FAILED = new MemberState.Failed(
+            "no connection to a member with the content for "
+                    + TIMEOUT.toSeconds()
+                    + " s; open the link ports, correct banyan.link.advertised-host, or run unreachable nodes as edge nodes with banyan.link.inbound = off");
+
+    private final long fileBytes;
+    private final Set<NodeId> linked = new TreeSet<>();
+    private boolean wasLinked;
+    private long waitedNanos;
+    private long updatedNanos;
+
+    LinkTimeout(long fileBytes) {
+        this.fileBytes = fileBytes;
+    }
+
+    void linkOpened(NodeId peer) {
+        linked.add(peer);
+        wasLinked = true;
+    }
+
+    void linkClosed(NodeId peer) {
+        linked.remove(peer);
+    }
+
+    void restart() {
+        waitedNanos = 0;
+    }
+
+    /** Advances the time, which restarts whenever the source is not waiting. Returns whether the timeout has expired. */
+    boolean advance(long nowNanos, boolean isWaiting) {
+        long elapsedNanos = Math.max(0, Math.min(GAP_MAX.toNanos(), nowNanos - updatedNanos));
+        waitedNanos = isWaiting && linked.isEmpty() ? waitedNanos + elapsedNanos : 0;
+        updatedNanos = nowNanos;
+        return waitedNanos >= TIMEOUT.toNanos();
+    }
+
+    /**
+     * Restarts the expired timeout, and returns the failures to record. If one recipient is cut off, all that lack content fail, because they may
+     * be downstream of it. A later success supersedes such a failure.
+     *
+     * @param wentInline whether the announcement carried the content, so that the source needs no link
+     * @param undialable the members that the source has dialled in vain
+     */
+    List<ResultEntry> expire(TransferOutcome outcome, boolean wentInline, Set<NodeId> undialable) {
+        restart();
+        List<ResultEntry> lacking = outcome.unverified().stream()
+                .filter(entry -> entry.state() instanceof MemberState.Receiving at && at.verifiedBytes() < fileBytes)
+                .toList();
+        // Extra relays and earlier releases do not report that they are cut off.
+        boolean neverStarted = !wasLinked
+                && outcome.verifiedCount() == 0
+                && outcome.unverified().stream()
+                        .noneMatch(
+                                entry -> entry.state() instanceof MemberState.Receiving at && at.verifiedBytes() > 0);
+        boolean isCutOff = lacking.stream()
+                .anyMatch(entry -> (entry.state() instanceof MemberState.Receiving at
+                                && at.cutOff().orElse(false))
+                        || (!wentInline && (neverStarted || undialable.contains(entry.node()))));
+        return isCutOff
+                ? lacking.stream()
+                        .map(entry -> new ResultEntry(entry.node(), entry.version(), FAILED))
+                        .toList()
+                : List.of();
+    }
+}
