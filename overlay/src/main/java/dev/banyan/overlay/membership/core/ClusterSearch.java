@@ -187,13 +187,13 @@ final class ClusterSearch {
     }
 
     /**
-     * An earlier seed founds a cluster as soon as it learns that this node has none, so this node's turn restarts. That is bounded, because the
-     * other node may have a different list of seeds, and wait for this one.
+     * An earlier seed founds a cluster as soon as it learns that this node has none, so this node's turn restarts. That is bounded and staggered,
+     * because the other node may have a different list of seeds, and wait for this one.
      */
     private void yieldTo(long nowNanos, String address) {
         if (!wasMember && places.isEarlierSeed(address)) {
             long since = yieldedSince.computeIfAbsent(address, seed -> nowNanos);
-            if (nowNanos - since < settings.foundAfter().toNanos()) {
+            if (nowNanos - since < settings.foundAfter().toNanos() + staggered(self, settings.foundAfter())) {
                 turnsBeganNanos = nowNanos;
             }
         }

@@ -467,7 +467,7 @@ class MembershipCoreTest {
             return PortState.CLOSED;
         });
 
-        assertThat(founded).isEqualTo(15 + 5);
+        assertThat(founded).isBetween(15 + 5, 2 * 15 + 5);
     }
 
     @Test
