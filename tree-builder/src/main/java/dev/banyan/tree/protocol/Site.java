@@ -82,7 +82,7 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
     /** Orders by path, so that the sites of each region are adjacent. */
     @Override
     public int compareTo(Site other) {
-        int byPath = path.equals(other.path) ? 0 : (path + "/").compareTo(other.path + "/");
+        int byPath = path.equals(other.path) ? 0 : path.concat("/").compareTo(other.path.concat("/"));
         return byPath != 0 ? byPath : Boolean.compare(inferred, other.inferred);
     }
 

@@ -4,8 +4,10 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 
 /** Orders the members of a roster by their position in the group's tree. */
@@ -15,13 +17,15 @@ final class RosterOrder {
     /** Returns all members, each subtree together. A member whose parent is not in the roster begins a subtree of its own. */
     static List<RosterMember> depthFirst(SortedMap<NodeId, RosterMember> roster) {
         Map<NodeId, List<RosterMember>> children = new LinkedHashMap<>();
+        Set<NodeId> known = new LinkedHashSet<>(roster.keySet());
         List<RosterMember> tops = new ArrayList<>();
         for (RosterMember member : roster.values()) {
-            member.parent()
-                    .filter(parent -> roster.containsKey(parent))
-                    .map(parent -> children.computeIfAbsent(parent, absent -> new ArrayList<>()))
-                    .orElse(tops)
-                    .add(member);
+            NodeId parent = member.parent().orElse(null);
+            if (parent != null && known.contains(parent)) {
+                children.computeIfAbsent(parent, absent -> new ArrayList<>()).add(member);
+            } else {
+                tops.add(member);
+            }
         }
         // Reports of different times can form a cycle, which no top leads to.
         tops.addAll(roster.values());

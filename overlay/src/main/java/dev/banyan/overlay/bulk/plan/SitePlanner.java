@@ -6,7 +6,9 @@ import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -65,11 +67,13 @@ final class SitePlanner {
 
         /** The best role of its members. A holder spares only its own site a copy, so outside that it is an ordinary relay. */
         Role role() {
-            return Stream.concat(
-                            members.values().stream(), parts.values().stream().map(Unit::role))
-                    .min(Comparator.naturalOrder())
-                    .map(best -> best == Role.HOLDER ? Role.RELAY : best)
-                    .orElseThrow();
+            Set<Role> roles = EnumSet.noneOf(Role.class);
+            roles.addAll(members.values());
+            for (Unit part : parts.values()) {
+                roles.add(part.role());
+            }
+            Role best = Collections.min(roles);
+            return best == Role.HOLDER ? Role.RELAY : best;
         }
 
         boolean hasOnlySpokes() {
@@ -184,7 +188,7 @@ final class SitePlanner {
         Site home = Objects.requireNonNull(roster.get(source)).site();
         SortedSet<Site> able = new TreeSet<>();
         roster.values().stream().filter(this::canSend).forEach(member -> able.add(member.site()));
-        Map<Site, Site> hosts = new TreeMap<>();
+        Map<Site, Site> hosts = new LinkedHashMap<>();
         SortedMap<Site, List<RosterMember>> sites = new TreeMap<>();
         for (RosterMember member : RosterOrder.depthFirst(roster)) {
             Site host = member.id().equals(source)
@@ -209,8 +213,11 @@ final class SitePlanner {
         Unit own = unit.part("");
         own.spoke = spoke;
         assignBlocks(members);
+        Map<Integer, Unit> units = new TreeMap<>();
         for (RosterMember member : members) {
-            own.part(String.valueOf(blocks.get(member.id()))).members.put(member.id(), roleOf(member, weak));
+            units.computeIfAbsent(blocks.get(member.id()), block -> own.part(String.valueOf(block)))
+                    .members
+                    .put(member.id(), roleOf(member, weak));
         }
     }
 

@@ -206,26 +206,30 @@ final class StripeTrees<T> {
     private List<Vertex> grow(int stripe, List<Vertex> leaving, List<Vertex> attached) {
         Vertex entry = Objects.requireNonNull(entries.get(stripe));
         entry.parents.set(stripe, null);
-        vertices.values().forEach(vertex -> {
+        List<Vertex> others = new ArrayList<>();
+        List<Vertex> relays = new ArrayList<>();
+        for (Vertex vertex : vertices.values()) {
             vertex.room = vertex.home == stripe ? childrenMax : 0;
             vertex.keptChildren.clear();
-        });
+            if (!vertex.equals(entry) && vertex.role != Role.OUTBOUND) {
+                others.add(vertex);
+                if (vertex.relays) {
+                    relays.add(vertex);
+                }
+            }
+        }
         entry.room = Math.max(1, entry.room);
-        List<Vertex> others = vertices.values().stream()
-                .filter(vertex -> !vertex.equals(entry) && vertex.role != Role.OUTBOUND)
-                .toList();
-        List<Vertex> relays = others.stream().filter(vertex -> vertex.relays).toList();
         if (entry.home != stripe && !relays.isEmpty() && relays.stream().noneMatch(relay -> relay.home == stripe)) {
             // The entry's only slot must not go to a vertex that passes nothing on.
             relays.get(stripe % relays.size()).room = 1;
         }
-        List<Vertex> withRoom =
-                others.stream().filter(vertex -> vertex.room > 0).toList();
+        List<Vertex> withRoom = new ArrayList<>();
+        List<Vertex> leaves = new ArrayList<>();
+        for (Vertex vertex : others) {
+            (vertex.room > 0 ? withRoom : leaves).add(vertex);
+        }
         // Those with spare capacity come first, so that they can serve the ones that find no room.
-        List<Vertex> leaves = others.stream()
-                .filter(vertex -> vertex.room == 0)
-                .sorted(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE))
-                .toList();
+        leaves.sort(Comparator.comparingInt(vertex -> vertex.relays ? vertex.load : Integer.MAX_VALUE));
         if (entry.home != stripe && !withRoom.isEmpty()) {
             leaving.stream()
                     .filter(export -> entry.equals(export.parents.get(stripe)))
@@ -321,6 +325,9 @@ final class StripeTrees<T> {
         List<Vertex> outbound = vertices.values().stream()
                 .filter(vertex -> vertex.role == Role.OUTBOUND)
                 .toList();
+        if (outbound.isEmpty()) {
+            return;
+        }
         Set<Vertex> able = new LinkedHashSet<>();
         vertices.values().stream().filter(vertex -> vertex.relays).forEach(able::add);
         PriorityQueue<Candidate<Vertex>> candidates = byLoad(able);

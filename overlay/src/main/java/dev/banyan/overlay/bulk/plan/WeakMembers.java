@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Set;
@@ -56,7 +57,12 @@ final class WeakMembers {
 
     /** Members are compared within their site: all of them are slow behind a slow link between sites, and one of them must relay. */
     private NavigableSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {
-        Map<Site, SortedMap<NodeId, RosterMember>> sites = new TreeMap<>();
+        if (roster.values().stream()
+                .noneMatch(
+                        member -> member.access().down() > 0 || member.access().upFull())) {
+            return new TreeSet<>();
+        }
+        Map<Site, SortedMap<NodeId, RosterMember>> sites = new LinkedHashMap<>();
         roster.forEach((node, member) ->
                 sites.computeIfAbsent(member.site(), absent -> new TreeMap<>()).put(node, member));
         NavigableSet<NodeId> weak = new TreeSet<>();
