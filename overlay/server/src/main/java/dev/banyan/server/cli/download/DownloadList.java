@@ -8,6 +8,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * A validated list of downloads, one for each {@link ListLine}. It keeps the text and parses an entry on request, because parsed entries take
@@ -56,7 +57,7 @@ final class DownloadList {
     }
 
     Entry get(int index) {
-        return entry(spans.get(index));
+        return entry(spans.get(index), HttpUrl::parse);
     }
 
     /** Returns the lines that are neither blank nor comments. */
@@ -86,11 +87,13 @@ final class DownloadList {
         if (lines.isEmpty()) {
             return;
         }
-        Entry first = entry(lines.get(0));
+        Entry first = entry(lines.get(0), HttpUrl::parse);
         NameIndex names = new NameIndex(lines.size(), index -> key(get(index)));
         BitSet nested = new BitSet();
+        HttpUrl previous = first.url();
         for (Span span : lines) {
-            Entry entry = entry(span);
+            Entry entry = entry(span, previous::parseSibling);
+            previous = entry.url();
             requireSameServer(first, entry);
             int known = names.putIfAbsent(key(entry), size());
             if (known == NameIndex.NONE) {
@@ -110,9 +113,9 @@ final class DownloadList {
         });
     }
 
-    private Entry entry(Span span) {
+    private Entry entry(Span span, Function<String, HttpUrl> urlParser) {
         try {
-            ListLine line = ListLine.parse(text.substring(span.start(), span.end()), writesFiles);
+            ListLine line = ListLine.parse(text.substring(span.start(), span.end()), writesFiles, urlParser);
             return new Entry(
                     span.line(),
                     line.url(),

@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -45,12 +46,12 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
     }
 
     /** @throws IllegalArgumentException without the line's text, which may contain secrets */
-    static ListLine parse(String line, boolean writesFile) {
+    static ListLine parse(String line, boolean writesFile, Function<String, HttpUrl> urlParser) {
         if (line.length() > LENGTH_MAX) {
             throw new IllegalArgumentException("longer than " + LENGTH_MAX + " characters; write one URL per line");
         }
         String[] halves = SPACE.split(trim(line), 2);
-        HttpUrl url = url(halves[0]);
+        HttpUrl url = url(halves[0], urlParser);
         Fields fields = halves.length == 1 ? Fields.NONE : Fields.of(" " + halves[1]);
         Set<String> digests = new TreeSet<>(ListDigests.ofUrl(halves[0]));
         if (!fields.digest().isEmpty()) {
@@ -95,10 +96,10 @@ record ListLine(HttpUrl url, Optional<String> digest, String name) {
         }
     }
 
-    private static HttpUrl url(String text) {
+    private static HttpUrl url(String text, Function<String, HttpUrl> urlParser) {
         HttpUrl url;
         try {
-            url = HttpUrl.parse(text);
+            url = urlParser.apply(text);
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("expected a valid http:// or https:// URL at the start of the line"
                     + (text.startsWith("out=") || text.startsWith("checksum=")

@@ -3,6 +3,7 @@ package dev.banyan.server.cli.download;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,7 @@ class ListLineTest {
                 "~a sha256:HEX # md5:HEX"
             })
     void readsADigest(String line) {
-        assertThat(ListLine.parse(expand(line), true).digest()).contains("sha256:" + HEX);
+        assertThat(ListLine.parse(expand(line), true, HttpUrl::parse).digest()).contains("sha256:" + HEX);
     }
 
     @ParameterizedTest
@@ -61,7 +62,8 @@ class ListLineTest {
             })
     void getAndPreloadRejectADigestThatTheyWouldNotCheck(String line) {
         for (boolean writesFile : List.of(true, false)) {
-            assertThatThrownBy(() -> ListLine.parse(expand(line), writesFile)).hasMessageContaining("digest");
+            assertThatThrownBy(() -> ListLine.parse(expand(line), writesFile, HttpUrl::parse))
+                    .hasMessageContaining("digest");
         }
     }
 
@@ -80,7 +82,8 @@ class ListLineTest {
                 "~a,~b"
             })
     void rejectsAnAmbiguousLine(String line) {
-        assertThatThrownBy(() -> ListLine.parse(expand(line), true)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> ListLine.parse(expand(line), true, HttpUrl::parse))
+                .isInstanceOf(IllegalArgumentException.class);
     }
 
     @ParameterizedTest
@@ -104,13 +107,14 @@ class ListLineTest {
             ~a?urls=~b,~c                   | a
             """)
     void readsANameAsItIsMeant(String text, String name) {
-        ListLine line = ListLine.parse(expand(text), true);
+        ListLine line = ListLine.parse(expand(text), true, HttpUrl::parse);
         assertThat(line.name()).isEqualTo(expand(name));
         assertThat(line.digest()).isEmpty();
     }
 
     @Test
     void explainsAnOptionOnALineOfItsOwn() {
-        assertThatThrownBy(() -> ListLine.parse("  out=b", true)).hasMessageContaining("on the line of its URL");
+        assertThatThrownBy(() -> ListLine.parse("  out=b", true, HttpUrl::parse))
+                .hasMessageContaining("on the line of its URL");
     }
 }

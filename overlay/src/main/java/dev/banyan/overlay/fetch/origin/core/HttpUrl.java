@@ -67,6 +67,23 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
                 Optional.ofNullable(parts.group("query")).map(query -> PercentEncoding.encode(query, "")));
     }
 
+    /** As {@link #parse}, but faster for a URL on this one's server, whose host needs no second validation. */
+    public HttpUrl parseSibling(String text) {
+        String server = server();
+        if (!text.startsWith(server) || !text.startsWith("/", server.length())) {
+            return parse(text);
+        }
+        String target = text.strip().substring(server.length()).split("#", 2)[0];
+        String[] parts = target.split("\\?", 2);
+        return new HttpUrl(
+                scheme,
+                "",
+                host,
+                port,
+                PercentEncoding.encode(parts[0], "[]"),
+                parts.length == 1 ? Optional.empty() : Optional.of(PercentEncoding.encode(parts[1], "")));
+    }
+
     /** As {@link #parse}. Also accepts a URI whose host {@link URI} does not recognize, such as one with an underscore. */
     public static HttpUrl of(URI uri) {
         return parse(uri.toString());

@@ -84,4 +84,26 @@ class HttpUrlTest {
     void sharesCredentialsOnlyWithTheSameServer(String from, String to, boolean shares) {
         assertThat(HttpUrl.parse(from).sharesCredentialsWith(HttpUrl.parse(to))).isEqualTo(shares);
     }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "/",
+                "//a",
+                "/a b[1]?q=[ ]?#x?y ",
+                "/a#b?c",
+                "/a? ",
+                "/ü@x",
+                ".org/a",
+                ":81/a",
+                "@other/a",
+                "?q"
+            })
+    void aSiblingIsParsedLikeAnyOtherUrl(String rest) {
+        String text = "http://example" + rest;
+
+        assertThat(HttpUrl.parse("http://user:secret@example/first?token").parseSibling(text))
+                .isEqualTo(HttpUrl.parse(text));
+    }
 }
