@@ -207,6 +207,27 @@ class OutboundTransferSimulationTest {
         sent.assertCutOff(blocked);
         members.simulation.heal(firewall);
         sent.await();
+        members.await(
+                "the source has withdrawn the failures",
+                () -> sent.outcome().unverified().isEmpty(),
+                Duration.ofSeconds(5));
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aRecipientWithAFullDiskDoesNotKeepTheSendWaitingForABlockedOne(long seed) {
+        OutboundGroup members = group(seed, 20, 0);
+        List<Integer> leaves = leaves(members);
+        members.node(leaves.get(1)).transfers().disk().limit(0);
+        members.simulation.partition(leaves.subList(0, 2), leaves.subList(2, 3));
+        Sent sent = Sent.to(members, leaves.get(0), leaves.subList(1, 3));
+
+        members.simulation.runFor(Duration.ofSeconds(60));
+
+        assertThat(sent.outcome().unverified())
+                .as(members.rerun())
+                .hasSize(2)
+                .allMatch(entry -> entry.state() instanceof MemberState.Failed);
     }
 
     @ParameterizedTest

@@ -6,12 +6,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * Detects, at the source, recipients that have no path to the content. A transfer to selected members has no fallback to the tree links, so it
  * would wait for them forever.
  *
- * <p>The timeout runs while the source has no bulk link and no result changes. That also holds while recipients unpack or search their files, so
+ * <p>The timeout runs while the source has no link to an unfinished recipient and no result changes. That also holds while recipients unpack or search their files, so
  * they fail only if there is evidence of a failed connection. Recipients do not decide this, because they cannot tell a blocked source from a
  * paused one.
  */
@@ -50,17 +51,26 @@ final class LinkTimeout {
         waitedNanos = 0;
     }
 
-    /** Advances the time, which restarts whenever the source is not waiting. Returns whether the timeout has expired. */
-    boolean advance(long nowNanos, boolean isWaiting) {
+    /** Whether the entry is a new report of a member that this timeout has failed. */
+    static boolean isRecovery(ResultEntry entry, ResultEntry before) {
+        return entry.version() > before.version() && before.state().equals(FAILED);
+    }
+
+    /**
+     * Advances the time, which restarts whenever the source is not waiting. Returns whether the timeout has expired.
+     *
+     * @param isUnderWay whether a peer is still receiving; others keep their links after a dry run or a failure
+     */
+    boolean advance(long nowNanos, boolean isWaiting, Predicate<NodeId> isUnderWay) {
         long elapsedNanos = Math.max(0, Math.min(GAP_MAX.toNanos(), nowNanos - updatedNanos));
-        waitedNanos = isWaiting && linked.isEmpty() ? waitedNanos + elapsedNanos : 0;
+        waitedNanos = isWaiting && linked.stream().noneMatch(isUnderWay) ? waitedNanos + elapsedNanos : 0;
         updatedNanos = nowNanos;
         return waitedNanos >= TIMEOUT.toNanos();
     }
 
     /**
      * Restarts the expired timeout, and returns the failures to record. If one recipient is cut off, all that lack content fail, because they may
-     * be downstream of it. A later success supersedes such a failure.
+     * be downstream of it. A later report supersedes such a failure.
      *
      * @param wentInline whether the announcement carried the content, so that the source needs no link
      * @param undialable the members that the source has dialled in vain

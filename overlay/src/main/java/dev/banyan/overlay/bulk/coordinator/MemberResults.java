@@ -68,7 +68,7 @@ final class MemberResults {
 
         boolean take(ResultEntry entry) {
             ResultEntry before = entry.ownReport() ? report : word;
-            if (before != null && !entry.supersedes(before)) {
+            if (before != null && !entry.supersedes(before) && !LinkTimeout.isRecovery(entry, before)) {
                 return false;
             }
             if (entry.ownReport()) {

@@ -167,6 +167,11 @@ final class ResultReports {
         return !grows && !isComplete();
     }
 
+    /** Whether the member is a recipient that has reported no final state. */
+    boolean isUnderWayAt(NodeId member) {
+        return results.knows(member) && !results.hasEndedAt(member);
+    }
+
     /** Sets {@link MemberState.Receiving#cutOff} in this node's reports. */
     void cutOff(boolean isCutOff) {
         ownUnreported |= takes && cutOff != isCutOff && !own.isFinal();

@@ -369,13 +369,23 @@ final class TransferRecord {
         }
         boolean wentInline = !inlinePeers.isEmpty();
         if (!isSource) {
-            results.cutOff(!wentInline && !lostUpstreams.isEmpty() && upstreams.contains(Optional.<NodeId>empty()));
+            results.cutOff(!wentInline
+                    && !lostUpstreams.isEmpty()
+                    && !upstreams.stream().allMatch(this::isUsable));
         } else if (linkTimeout.advance(
-                nowNanos, routing != null && !partners.isEmpty() && results.awaitsOnlyMembers())) {
+                nowNanos,
+                routing != null && !partners.isEmpty() && results.awaitsOnlyMembers(),
+                results::isUnderWayAt)) {
             linkTimeout
                     .expire(results.outcome(), wentInline, lostUpstreams)
                     .forEach(failure -> results.merge(failure, nowNanos));
         }
+    }
+
+    /** A source that only dials out does not learn that it has become a backup. */
+    private boolean isUsable(Optional<NodeId> upstream) {
+        return upstream.filter(peer -> peer.isDialable() || reachedPeers.contains(peer))
+                .isPresent();
     }
 
     /** Dials those that this node dials, if they are due; the address is empty for the parent in the group's tree. */
