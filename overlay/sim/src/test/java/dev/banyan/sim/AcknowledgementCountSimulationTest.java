@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Member counts while members move and restart under continuous publishing. Odd seeds keep silent links open for long, as an overloaded
  * node does, so a former parent goes on counting the members that left it. {@link ReceiptLedger} checks every acknowledgement.
  */
+@Tag("long")
 class AcknowledgementCountSimulationTest {
     private static final long SECOND = 1_000_000_000L;
     private static final String TOPIC = "news";

@@ -9,11 +9,13 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Content from outside the group that clients of some members want. */
+@Tag("long")
 class FetchSimulationTest {
     private static final int MEMBERS = 17;
     private static final int CHUNK = 64 * 1024;

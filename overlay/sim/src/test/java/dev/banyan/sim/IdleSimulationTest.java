@@ -20,12 +20,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntToLongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A group without data slows down, and still repairs itself in time. Node 0 is the root of every group. */
+@Tag("long")
 class IdleSimulationTest {
     private static final int MEMBERS = 24;
     private static final String TOPIC = "news";

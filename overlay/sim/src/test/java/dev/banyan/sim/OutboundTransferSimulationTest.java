@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Files, downloads and topics from and to members that only dial out. A dial to one of them fails the run. */
+@Tag("long")
 class OutboundTransferSimulationTest {
     private static final int CHUNK = 64 * 1024;
     private static final long FILE = 96L * CHUNK;

@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Labels and networks that are less regular than three sites with a full mesh between them. */
+@Tag("long")
 class SiteLayoutSimulationTest {
     private static final long FILE = 4 << 20;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The cross-site limit holds for what enters a site and for what leaves it, and most of it is used. */
+@Tag("long")
 class SiteLimitSimulationTest {
     private static final long LIMIT = 20_000_000;
     private static final long FILE = 16 << 20;
@@ -107,7 +108,6 @@ class SiteLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("long")
     void concurrentTransfersFromAllSitesShareTheLimit(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, MEMBERS).formed();
         Wan wan = new Wan(sited);
@@ -159,7 +159,6 @@ class SiteLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("long")
     void theLimitHoldsWhileTheRootAndEntriesFail(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, 24).formed();
         Wan wan = new Wan(sited);
@@ -210,7 +209,6 @@ class SiteLimitSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("long")
     void aChangedLimitAppliesToRunningTransfers(long seed) {
         SitedGroup sited = new SitedGroup(seed, 3, 1, MEMBERS).formed();
         TransferId id = sited.send(0, 2 * FILE);

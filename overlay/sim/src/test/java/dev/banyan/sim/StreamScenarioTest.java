@@ -15,9 +15,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What must not happen to live streams when the tree is hurt at the worst moment. Node 0 is the root of every group. */
+@Tag("long")
 class StreamScenarioTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long SEED = 1;

@@ -15,10 +15,12 @@ import java.util.SplittableRandom;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Files that leave while their source still gets them, and whose length is told at their end. */
+@Tag("long")
 class StreamedFileSimulationTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int CHUNK = 64 * 1024;

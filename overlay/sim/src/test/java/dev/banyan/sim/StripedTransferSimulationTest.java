@@ -17,6 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Files dealt to interior-disjoint trees, or along a chain once rates are known, over uplinks that are the bottleneck. */
+@Tag("long")
 class StripedTransferSimulationTest {
     private static final int CHUNK = 64 * 1024;
     private static final int FILE = 640 * CHUNK + 17;
@@ -166,7 +167,6 @@ class StripedTransferSimulationTest {
 
     /** A file takes 54 s here. Stripes stay where a rate that was told is near the border. */
     @Test
-    @Tag("long")
     void aLongFirstFileMostlyGoesOnAsAChainAndLosesLittleByTheChange() {
         int chains = 0;
         for (long seed = 1; seed <= 8; seed++) {

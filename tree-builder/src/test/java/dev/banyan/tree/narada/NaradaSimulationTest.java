@@ -12,6 +12,7 @@ import java.util.function.LongConsumer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class NaradaSimulationTest {
     /** Fewer than of others: each member tells each neighbour of all members. */
     private static final int[] SEEDS = Cases.seeds(5);
@@ -40,7 +41,6 @@ class NaradaSimulationTest {
     }
 
     @Test
-    @Tag("long")
     void aMeshOf128HasShortWaysOverFewLinks() {
         Cases.forEach(Cases.seeds(2), seed -> {
             MeshWorld world = settled(seed, 128);

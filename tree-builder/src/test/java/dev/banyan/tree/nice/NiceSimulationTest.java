@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class NiceSimulationTest {
     private static void overSeeds(LongConsumer scenario) {
         Cases.forEach(Cases.seeds(40), scenario::accept);
