@@ -112,6 +112,7 @@ class RollingUpgradeTest {
         try (ProcessFleet fleet = new ProcessFleet(directory, NODES, settings)) {
             fleet.all().forEach(node -> node.install(release));
             List<NodeProcess> nodes = fleet.startAll().all();
+            awaitOneTree(fleet);
             int half = (NODES + 1) / 2;
             OldAndNewReleases releases = new OldAndNewReleases(
                     fleet,
@@ -278,6 +279,16 @@ class RollingUpgradeTest {
         }
     }
 
+    /** {@link NodeProcess#awaitTreeOf} also counts a node that is still the root of its own tree, which a released build omits from a send. */
+    private static void awaitOneTree(ProcessFleet fleet) {
+        await("one tree")
+                .until(() -> fleet.node("n1")
+                                .get("/v1/status")
+                                .at("/place/subtreeMembers")
+                                .asInt()
+                        == NODES - 1);
+    }
+
     private static void upgradeUnderLoad(ProcessFleet fleet, NodeProcess source, List<NodeProcess> upgraded)
             throws Exception {
         List<NodeProcess> receivers = fleet.without(source);
@@ -297,13 +308,7 @@ class RollingUpgradeTest {
                 node.signal("TERM");
                 assertThat(node.exitCode()).isZero();
                 node.install(CommandProcess.THIS_BUILD).start().awaitTreeOf(NODES);
-                // A root that starts again is a tree of its own at first.
-                await("one tree")
-                        .until(() -> fleet.node("n1")
-                                        .get("/v1/status")
-                                        .at("/place/subtreeMembers")
-                                        .asInt()
-                                == NODES - 1);
+                awaitOneTree(fleet);
                 topic.subscribeAt(node);
                 topic.assertUnbroken();
                 node.awaitTransfer(
