@@ -25,6 +25,11 @@ public record Presence(String owner, long stamp, long root, boolean gone, long g
         return isVoid && entry.life() <= life;
     }
 
+    /** Whether entries that the replaced presence voided are valid under this one. */
+    boolean revives(Presence replaced) {
+        return replaced.isVoid && !(isVoid && life >= replaced.life);
+    }
+
     Presence withGrace(long millis) {
         return new Presence(owner, stamp, root, gone, millis, life, isVoid);
     }

@@ -61,6 +61,9 @@ public final class StateCore {
     /** Of the last value that this node has written, in whichever table. */
     private long number;
 
+    /** Whether entries that were void here have become valid since the last flush. */
+    private boolean revived;
+
     private boolean starved;
     private long nowNanos;
     /** Who has sent the message at hand; null if nobody. */
@@ -322,6 +325,7 @@ public final class StateCore {
         if (before != null && !before.isForgotten()) {
             toggle(before);
         }
+        revived |= before != null && presence.revives(before);
         presences.put(presence, nowNanos);
         if (!presence.isForgotten()) {
             toggle(presence);
@@ -438,6 +442,11 @@ public final class StateCore {
             while (!neighbour.due.isEmpty() && neighbour.nextNanos <= nowNanos && neighbour.untaken < UNTAKEN_MAX) {
                 sendNews(neighbour);
             }
+        }
+        if (revived) {
+            revived = false;
+            // Any neighbour may have kept those entries, and would send only the ones that change.
+            neighbours.values().forEach(this::compare);
         }
     }
 
@@ -594,33 +603,20 @@ public final class StateCore {
         @Override
         public void changes(StateMessage.Changes message) {
             Neighbour sender = sender();
-            List<Presence> reviving =
-                    message.presences().stream().filter(this::revives).toList();
             message.presences().forEach(this::presence);
             message.entries().forEach(this::entry);
-            // The sender may never have dropped these entries, so it would not send them by itself.
-            if (reviving.stream()
-                    .anyMatch(presence -> entries.of(presence.owner()).isEmpty())) {
-                compare(sender);
-            }
             if (message.more()) {
                 actions.send(sender.link, new StateMessage.Taken());
             }
-        }
-
-        /** Whether a presence makes entries valid again that are void here. */
-        private boolean revives(Presence presence) {
-            Presence known = presences.get(presence.owner());
-            return known != null
-                    && known.isVoid()
-                    && presence.isNewerThan(known)
-                    && !(presence.isVoid() && presence.life() >= known.life());
         }
 
         private void presence(Presence presence) {
             Presence known = presences.get(presence.owner());
             if (known == null || presence.isNewerThan(known)) {
                 take(presence, sender());
+            } else if (known.isForgotten() && known.isNewerThan(presence)) {
+                // No comparison would tell the sender.
+                sender().due.add(Key.presence(presence.owner()));
             }
         }
 
