@@ -31,6 +31,8 @@ public final class StateCore {
 
     /** The same on a starved node. When members join by the hundred, each join would otherwise cost every member a message. */
     private static final long STARVED_NEWS_EVERY_NANOS = 1_000_000_000L;
+    /** A comparison waits this many news intervals, so that it covers many presences and does not overtake their news. */
+    private static final int COMPARE_AFTER_INTERVALS = 10;
     /** That part of the longest message is what is filled, since {@link #KEY_BYTES} is an estimate. A single longer value goes alone. */
     private static final int MESSAGE_PARTS = 2;
     /** About what a key and a version, or a presence, take in a message besides names. */
@@ -61,8 +63,8 @@ public final class StateCore {
     /** Of the last value that this node has written, in whichever table. */
     private long number;
 
-    /** Whether entries that were void here have become valid since the last flush. */
-    private boolean revived;
+    /** When to compare with all neighbours, because void entries are valid again. A neighbour that kept them sends only those that change. */
+    private long compareNanos = TreeProtocol.NEVER;
 
     private boolean starved;
     private long nowNanos;
@@ -263,7 +265,7 @@ public final class StateCore {
         long next = Math.min(presences.nextWakeNanos(), watch.nextWakeNanos());
         next = Math.min(next, removals.nextWakeNanos());
         next = Math.min(next, Math.min(valueBudget.nextWakeNanos(), memberBudget.nextWakeNanos()));
-        next = Math.min(next, questions.nextWakeNanos());
+        next = Math.min(next, Math.min(compareNanos, questions.nextWakeNanos()));
         for (Neighbour neighbour : neighbours.values()) {
             if (!neighbour.due.isEmpty() && neighbour.untaken < UNTAKEN_MAX) {
                 next = Math.min(next, neighbour.nextNanos);
@@ -285,7 +287,8 @@ public final class StateCore {
                 entries.remove(removed);
             }
         }
-        if (valueBudget.takeRoomAgain(now) || memberBudget.takeRoomAgain(now)) {
+        if (valueBudget.takeRoomAgain(now) || memberBudget.takeRoomAgain(now) || now >= compareNanos) {
+            compareNanos = TreeProtocol.NEVER;
             neighbours.values().forEach(this::compare);
         }
         trimDiscarded();
@@ -325,7 +328,9 @@ public final class StateCore {
         if (before != null && !before.isForgotten()) {
             toggle(before);
         }
-        revived |= before != null && presence.revives(before);
+        if (before != null && presence.revives(before)) {
+            compareNanos = Math.min(compareNanos, nowNanos + COMPARE_AFTER_INTERVALS * newsIntervalNanos());
+        }
         presences.put(presence, nowNanos);
         if (!presence.isForgotten()) {
             toggle(presence);
@@ -443,11 +448,10 @@ public final class StateCore {
                 sendNews(neighbour);
             }
         }
-        if (revived) {
-            revived = false;
-            // Any neighbour may have kept those entries, and would send only the ones that change.
-            neighbours.values().forEach(this::compare);
-        }
+    }
+
+    private long newsIntervalNanos() {
+        return starved ? STARVED_NEWS_EVERY_NANOS : NEWS_EVERY_NANOS;
     }
 
     private void sendNews(Neighbour neighbour) {
@@ -474,7 +478,7 @@ public final class StateCore {
         if (more) {
             neighbour.untaken++;
         } else {
-            neighbour.nextNanos = nowNanos + (starved ? STARVED_NEWS_EVERY_NANOS : NEWS_EVERY_NANOS);
+            neighbour.nextNanos = nowNanos + newsIntervalNanos();
             // A hash table never shrinks, and this one may have held every key.
             neighbour.due = new LinkedHashSet<>();
         }
