@@ -59,12 +59,17 @@ class LinkCutTest {
                             .path("subtree")
                             .findValuesAsText("name")
                             .contains("host-" + CUT));
-            setLink(network, "up");
-            ask(cut, "received", name);
-
+            // Checked before the link heals, because the returning member may attach to the source.
             assertThat((double) (network.sentBytes(0) - sentBefore) / BYTES)
                     .as("copies that the source has sent, headers included")
                     .isBetween(1.0, 1.5);
+            long receivedBefore = ask(cut, "status", name).path("received").asLong();
+            setLink(network, "up");
+            ask(cut, "received", name);
+
+            assertThat(ask(cut, "status", name).path("received").asLong() - receivedBefore)
+                    .as("bytes received after the cut")
+                    .isBetween(1L, BYTES - 1L);
             // Compares all copies with the file.
             crew.clear(original, file);
         }
