@@ -467,7 +467,7 @@ class MembershipCoreTest {
             return PortState.CLOSED;
         });
 
-        assertThat(founded).isBetween(15 + 5, 2 * 15 + 5);
+        assertThat(founded).as("found-after, stagger and turn").isEqualTo(15 + 11 + 5);
     }
 
     @Test

@@ -119,7 +119,7 @@ class StateConvergenceTest {
     private int links;
 
     static LongStream seeds() {
-        return Cases.seedStream(130);
+        return Cases.seedStream(200);
     }
 
     @ParameterizedTest
