@@ -10,12 +10,10 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,7 +83,10 @@ final class MemberResults {
 
         /** What there is to tell of it: its own report and the roster's word. */
         List<ResultEntry> entries() {
-            return Stream.of(report, word).filter(Objects::nonNull).toList();
+            if (report == null) {
+                return word == null ? List.of() : List.of(word);
+            }
+            return word == null ? List.of(report) : List.of(report, word);
         }
 
         /**
@@ -307,7 +308,9 @@ final class MemberResults {
         while (!untold.isEmpty()) {
             Known known = members.get(untold.first());
             List<ResultEntry> more = known == null ? List.of() : known.entries();
-            room -= more.stream().mapToInt(ResultEntry::places).sum();
+            for (ResultEntry entry : more) {
+                room -= entry.places();
+            }
             if (!entries.isEmpty() && room < 0) {
                 return new TransferMessage.Results(id, entries, false);
             }

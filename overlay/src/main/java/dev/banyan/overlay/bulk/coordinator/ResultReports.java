@@ -16,7 +16,7 @@ import java.util.function.ObjLongConsumer;
  */
 final class ResultReports {
     /** About a millisecond's work: a large group at once would hold up the event loop. */
-    private static final int MESSAGES_PER_TURN = 5;
+    private static final int MESSAGES_PER_TURN = 2;
 
     /** The shortest silence about which the source asks the root, and the interval at which it looks for silent members. */
     private static final long SILENCE_NANOS_MIN = 1_000_000_000;

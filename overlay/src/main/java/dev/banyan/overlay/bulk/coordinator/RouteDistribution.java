@@ -9,6 +9,7 @@ import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -61,13 +62,13 @@ final class RouteDistribution {
                 List.of());
         adopt(transfer, summary, null);
         transfer.plan = plan;
-        transfer.routes.unsent.addAll(routes);
+        transfer.routes.unsent = routes.iterator();
     }
 
     private void adopt(TransferRecord transfer, Routes summary, @Nullable NodeId from) {
         transfer.plan = null;
         transfer.planUntold.clear();
-        transfer.routes.unsent.clear();
+        transfer.routes.unsent = Collections.emptyIterator();
         transfer.routes.newest = summary;
         transfer.results.sumProgress(summary.seatCount());
         neighbourhood.passOn(summary, from);
@@ -128,8 +129,12 @@ final class RouteDistribution {
             wanted(transfer, neighbourhood.self);
         }
         List<Route> routes = new ArrayList<>();
-        while (routes.size() < ROUTES_PER_TURN && !state.unsent.isEmpty()) {
-            routes.add(state.unsent.remove());
+        while (routes.size() < ROUTES_PER_TURN && state.unsent.hasNext()) {
+            routes.add(state.unsent.next());
+        }
+        if (!state.unsent.hasNext()) {
+            // An exhausted iterator would retain all routes.
+            state.unsent = Collections.emptyIterator();
         }
         for (Iterator<NodeId> members = state.wanted.iterator();
                 routes.size() < ROUTES_PER_TURN && members.hasNext(); ) {
@@ -148,7 +153,7 @@ final class RouteDistribution {
         RouteState state = transfer.routes;
         if (state.newest == null) {
             return TreeProtocol.NEVER;
-        } else if (!state.unsent.isEmpty() || !state.wanted.isEmpty()) {
+        } else if (state.unsent.hasNext() || !state.wanted.isEmpty()) {
             return nowNanos;
         }
         return needsRoute(transfer) ? Math.max(nowNanos, state.askNanos()) : TreeProtocol.NEVER;

@@ -5,7 +5,8 @@ import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
-import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ final class RouteState {
     StripePlan.@Nullable Version own;
 
     /** On the root: the routes of the newest plan that are still to be sent. */
-    final ArrayDeque<Route> unsent = new ArrayDeque<>(0);
+    Iterator<Route> unsent = Collections.emptyIterator();
 
     /** On the root: members that have asked for their route, or may have missed it. */
     final Set<NodeId> wanted = new LinkedHashSet<>(0);
@@ -53,7 +54,7 @@ final class RouteState {
     /** A whole plan is in force. */
     void clear() {
         newest = null;
-        unsent.clear();
+        unsent = Collections.emptyIterator();
         wanted.clear();
         satisfied();
     }
