@@ -58,13 +58,13 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         }
         String user = server.group("user");
         String path = parts.group("path");
-        return new HttpUrl(
+        return withRawTarget(
                 scheme,
                 user == null ? "" : PercentEncoding.encode(user, "@[]"),
                 host.get(),
                 port,
-                path.isEmpty() ? "/" : PercentEncoding.encode(path, "[]"),
-                Optional.ofNullable(parts.group("query")).map(query -> PercentEncoding.encode(query, "")));
+                path.isEmpty() ? "/" : path,
+                Optional.ofNullable(parts.group("query")));
     }
 
     /** As {@link #parse}, but faster for a URL on this one's server, whose host needs no second validation. */
@@ -75,13 +75,19 @@ public record HttpUrl(String scheme, String userInfo, String host, int port, Str
         }
         String target = text.strip().substring(server.length()).split("#", 2)[0];
         String[] parts = target.split("\\?", 2);
+        return withRawTarget(
+                scheme, "", host, port, parts[0], parts.length == 1 ? Optional.empty() : Optional.of(parts[1]));
+    }
+
+    private static HttpUrl withRawTarget(
+            String scheme, String userInfo, String host, int port, String path, Optional<String> query) {
         return new HttpUrl(
                 scheme,
-                "",
+                userInfo,
                 host,
                 port,
-                PercentEncoding.encode(parts[0], "[]"),
-                parts.length == 1 ? Optional.empty() : Optional.of(PercentEncoding.encode(parts[1], "")));
+                PercentEncoding.encode(path, "[]"),
+                query.map(text -> PercentEncoding.encode(text, "")));
     }
 
     /** As {@link #parse}. Also accepts a URI whose host {@link URI} does not recognize, such as one with an underscore. */
