@@ -51,8 +51,8 @@ public final class ImageCommands {
      */
     public record Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {}
 
-    /** A recorded push, and the images that have expired with it. */
-    public record Result(List<PushedImage> added, List<PushedImage> expired) {}
+    /** A recorded push, the images that have expired with it, and the identical images that it has replaced. */
+    public record Result(List<PushedImage> added, List<PushedImage> expired, List<PushedImage> repeated) {}
 
     private final DeployContext context;
     private final ImageSurveys surveys;
@@ -127,13 +127,13 @@ public final class ImageCommands {
                         options.keep().orElseGet(() -> catalog.keep(source.repository(), selector))))
                 .toList();
         List<PushedImage> expired = catalog.expiredBy(added);
+        List<PushedImage> repeated = catalog.repeatedBy(added);
         context.records()
                 .writeImages(
                         context.host().group(),
                         added,
-                        Stream.concat(expired.stream(), catalog.repeatedBy(added).stream())
-                                .toList());
-        return new Result(added, expired);
+                        Stream.concat(expired.stream(), repeated.stream()).toList());
+        return new Result(added, expired, repeated);
     }
 
     private Content store(Source image) {

@@ -12,6 +12,7 @@ import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.mirror.PushedName;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,12 @@ public final class NodeImages implements ImageBackend {
         return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, archive -> {
             ImageCommands.Result result =
                     commands.push(archive.sources(), options).join();
-            return new PushReport(lines(result.added()), lines(result.expired()), archive.notes(), List.of(), null);
+            List<String> notes = new ArrayList<>(archive.notes());
+            result.repeated().stream()
+                    .map(image -> image.repository() + ":" + image.tag())
+                    .distinct()
+                    .forEach(name -> notes.add(name + " is unchanged; any savings shown include its earlier push"));
+            return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
         });
     }
 

@@ -284,6 +284,13 @@ class ImagePushTest {
     }
 
     @Test
+    void reportsThatARepeatedPushIsUnchanged() throws Exception {
+        assertThat(push("issuer", "twice:1", "1").succeeds().err()).doesNotContain("unchanged");
+        assertThat(push("issuer", "twice:1", "1").succeeds().err()).contains("twice:1 is unchanged");
+        assertThat(push("issuer", "twice:1", "2").succeeds().err()).doesNotContain("unchanged");
+    }
+
+    @Test
     void reportsTheBytesThatMembersSaved() throws Exception {
         byte[] layer = new byte[2 << 20];
         new Random(1).nextBytes(layer);
