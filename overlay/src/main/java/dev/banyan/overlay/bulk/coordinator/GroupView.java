@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
+import java.util.List;
 import java.util.Optional;
 
 /** What a {@link TransferCoordinator} asks about its group. Called during its inputs. */
@@ -12,4 +13,7 @@ public interface GroupView {
 
     /** A member's site, also if it runs a version that has labels but no sites; empty if it is unknown. */
     Optional<Site> siteOf(NodeId member);
+
+    /** The core nodes that have joined the group so recently that they may still be in a tree of their own. */
+    List<NodeId> recentMembers();
 }

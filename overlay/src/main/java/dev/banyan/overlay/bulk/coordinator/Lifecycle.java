@@ -75,7 +75,9 @@ final class Lifecycle {
             refuse(header.id(), noRoom.get());
         } else {
             TransferLimit limit = TransferLimit.first(header.kind().sentMillis(), limitBitsPerSecond);
-            begin(header, Optional.empty(), limit, content, Optional.empty(), sparesEarlier, nowNanos);
+            TransferRecord transfer =
+                    begin(header, Optional.empty(), limit, content, Optional.empty(), sparesEarlier, nowNanos);
+            roster.expectRecentMembers(transfer, nowNanos);
         }
     }
 

@@ -386,6 +386,12 @@ final class MemberTracker {
         }
     }
 
+    /** Has the source wait for the recipients that it knows from the cluster, because the root may not have heard of them yet. */
+    void expectRecentMembers(TransferRecord transfer, long now) {
+        transfer.results.expect(
+                view.recentMembers().stream().filter(transfer::involves).toList(), now);
+    }
+
     /** The sites that should not relay to other sites. */
     SortedSet<Site> spokes() {
         return members == null ? new TreeSet<>() : spokes.among(members);

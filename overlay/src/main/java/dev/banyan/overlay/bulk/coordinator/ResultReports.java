@@ -61,6 +61,11 @@ final class ResultReports {
     /** At the source: it still gets the file itself. */
     private boolean grows;
 
+    /** At the source: recipients that have joined the group, but are not among the results yet. */
+    private final List<NodeId> expected = new ArrayList<>();
+
+    private long expectedUntilNanos;
+
     private boolean leaving;
     private boolean farewellSaid;
 
@@ -159,7 +164,7 @@ final class ResultReports {
 
     /** At the source: whether it has all of the file and knows what became of all members, or has failed itself. */
     boolean isComplete() {
-        return sourceFailure.isPresent() || (!grows && results.isComplete());
+        return sourceFailure.isPresent() || (!grows && expected.isEmpty() && results.isComplete());
     }
 
     /** At the source: whether it has all of the file, and results are outstanding. */
@@ -258,8 +263,15 @@ final class ResultReports {
         noteAtSource(results.coverRoster());
     }
 
-    /** Members that are not in the roster and whose reports ceased are gone. */
+    /** At the source: keeps the transfer incomplete until these members are among the results, for at most {@code lost-patience}. */
+    void expect(List<NodeId> members, long nowNanos) {
+        expected.addAll(members);
+        expectedUntilNanos = nowNanos + settings.lostPatience().toNanos();
+    }
+
+    /** Members that are not in the roster and whose reports ceased are gone. Also ends the wait that {@link #expect} has begun. */
     void expire(long nowNanos) {
+        noteAtSource(expected.removeIf(member -> nowNanos >= expectedUntilNanos || results.knows(member)));
         noteAtSource(results.expire(nowNanos));
     }
 
@@ -349,6 +361,7 @@ final class ResultReports {
     /** When {@link #expire} or {@link #takeDue} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(Optional<NodeId> towardsSource, long nowNanos) {
         long wake = Math.min(results.nextExpiryNanos(), ownDueNanos(nowNanos));
+        wake = expected.isEmpty() ? wake : Math.min(wake, expectedUntilNanos);
         wake = isSource && !isComplete() ? Math.min(wake, silenceDueNanos) : wake;
         wake = extraNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
         boolean waiting = towardsSource.isPresent() && results.hasNews();

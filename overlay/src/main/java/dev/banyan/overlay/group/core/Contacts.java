@@ -29,12 +29,19 @@ final class Contacts {
     /** The most introduced members that a root polls. */
     static final int STRANGERS_MAX = 16;
 
+    /** New core nodes count as recent until the cluster's list has been unchanged for this long. */
+    static final long RECENT_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     private final NodeId self;
     private final Attachment attachment;
     private final MemberTable table;
     private final Introductions introductions;
 
     private @Nullable List<NodeId> cluster;
+    /** The cluster's list before its recent changes. */
+    private List<NodeId> established = List.of();
+
+    private long recentUntilNanos = Long.MIN_VALUE;
     private boolean edgeKnown;
     private boolean seedAnswered;
     private boolean root;
@@ -52,8 +59,27 @@ final class Contacts {
         this.edgeKnown = self.isEdge();
     }
 
-    void clusterChanged(List<NodeId> oldestFirst) {
+    void clusterChanged(List<NodeId> oldestFirst, long nowNanos) {
+        if (oldestFirst.equals(cluster)) {
+            return;
+        }
+        if (nowNanos >= recentUntilNanos) {
+            established = clusterList();
+        }
+        recentUntilNanos = nowNanos + RECENT_NANOS;
         cluster = List.copyOf(oldestFirst);
+    }
+
+    /** The other core nodes that the cluster has listed recently, except those that are known to have departed. */
+    List<NodeId> recentMembers(long nowNanos) {
+        if (nowNanos >= recentUntilNanos) {
+            return List.of();
+        }
+        Set<NodeId> earlier = new TreeSet<>(established);
+        return clusterList().stream()
+                .filter(member ->
+                        !member.name().equals(self.name()) && !earlier.contains(member) && !table.hasDeparted(member))
+                .toList();
     }
 
     void introduced(List<NodeId> named, long nowNanos) {

@@ -205,6 +205,11 @@ public final class GroupCore {
 
     private final class View implements GroupView {
         @Override
+        public List<NodeId> recentMembers() {
+            return contacts.recentMembers(nowNanos);
+        }
+
+        @Override
         public Optional<NodeId> childTowards(NodeId member) {
             return attachment.childTowards(member);
         }
@@ -265,7 +270,7 @@ public final class GroupCore {
     /** The core nodes of the group as the cluster sees them now, oldest first, including this node. */
     public void contacts(long now, List<NodeId> oldestFirst) {
         begin(now);
-        contacts.clusterChanged(oldestFirst);
+        contacts.clusterChanged(oldestFirst, now);
         updateContacts();
         finish();
     }

@@ -2,10 +2,19 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /** The view of a coordinator that knows only its tree neighbours. */
 public final class NeighboursOnly implements GroupView {
+    final List<NodeId> recent = new ArrayList<>();
+
+    @Override
+    public List<NodeId> recentMembers() {
+        return recent;
+    }
+
     @Override
     public Optional<NodeId> childTowards(NodeId member) {
         return Optional.empty();

@@ -34,6 +34,8 @@ public abstract class OneDirectory {
     /** Transfers that have started and not ended. */
     final Map<TransferId, TransferHeader> running = new LinkedHashMap<>();
 
+    final NeighboursOnly view = new NeighboursOnly();
+
     int refused;
     long nowNanos;
 
@@ -42,7 +44,7 @@ public abstract class OneDirectory {
     }
 
     OneDirectory(CoordinatorSettings settings) {
-        directory = new TransferCoordinator(Fixtures.member(SELF), settings, new NeighboursOnly());
+        directory = new TransferCoordinator(Fixtures.member(SELF), settings, view);
     }
 
     private static CoordinatorSettings settings(int transfersMax, int membersMax) {

@@ -509,6 +509,38 @@ class TransferCoordinatorTest extends OneDirectory {
         assertThat(isOver()).isTrue();
     }
 
+    private void sendWhileTheRootHasNotHeardOf(NodeId joining, TransferHeader header) {
+        view.recent.addAll(List.of(PARENT, joining));
+        neighbours().send(header);
+        from(PARENT, results(OWN.id(), true, new ResultEntry(PARENT, 1, new MemberState.Verified())));
+    }
+
+    @Test
+    void aSourceWaitsForANewMemberThatIsStillInItsOwnTree() {
+        sendWhileTheRootHasNotHeardOf(X, OWN);
+        after(LOST_PATIENCE.toMillis() - 1);
+        assertThat(isOver()).isFalse();
+
+        from(PARENT, results(OWN.id(), true, new ResultEntry(X, 0, new MemberState.Waiting())));
+        assertThat(isOver()).isFalse();
+        hasTheFile(X);
+        assertThat(isOver()).isTrue();
+        assertThat(directory.outcome(OWN.id()).orElseThrow().verifiedCount()).isEqualTo(2);
+    }
+
+    @Test
+    void aSourceWaitsForANewMemberOnlyAsLongAsForALostOne() {
+        sendWhileTheRootHasNotHeardOf(X, OWN);
+        after(LOST_PATIENCE.toMillis());
+        assertThat(isOver()).isTrue();
+    }
+
+    @Test
+    void aSourceDoesNotWaitForANewMemberThatIsNoRecipient() {
+        sendWhileTheRootHasNotHeardOf(X, OWN.to(new RecipientSet(List.of(PARENT.name()))));
+        assertThat(isOver()).isTrue();
+    }
+
     @Test
     void aRootWhoseOtherMembersHaveLeftTheGroupWaitsNoLonger() {
         membersAttached(List.of()).group(SELF, X);

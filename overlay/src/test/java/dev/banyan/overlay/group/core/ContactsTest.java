@@ -46,7 +46,7 @@ class ContactsTest {
         List<NodeId> cluster =
                 IntStream.range(0, 50).mapToObj(i -> core(50 - i)).toList();
         Contacts contacts = of(core(7));
-        contacts.clusterChanged(cluster);
+        contacts.clusterChanged(cluster, 0);
         contacts.introduced(List.of(core(99)), 0);
         cluster.forEach(member -> contacts.entryChanged(entry(member), true, 0));
         assertThat(contacts.nextWakeNanos()).isEqualTo(TreeProtocol.NEVER);
@@ -57,6 +57,20 @@ class ContactsTest {
                 .hasSize(33)
                 .startsWith(core(1), core(2))
                 .endsWith(core(99));
+    }
+
+    @Test
+    void newCoreNodesAreRecentUntilTheListIsStable() {
+        Contacts contacts = of(core(1));
+        contacts.clusterChanged(List.of(core(1), core(2)), 0);
+        contacts.clusterChanged(List.of(core(1), core(2), core(3)), SECOND);
+        contacts.clusterChanged(List.of(core(1), core(2), core(3)), 2 * SECOND);
+        long stable = SECOND + Contacts.RECENT_NANOS;
+        assertThat(contacts.recentMembers(stable - 1)).containsExactly(core(2), core(3));
+        assertThat(contacts.recentMembers(stable)).isEmpty();
+
+        contacts.clusterChanged(List.of(core(1), core(2), core(4)), stable);
+        assertThat(contacts.recentMembers(stable)).containsExactly(core(4));
     }
 
     @Test
@@ -118,7 +132,7 @@ class ContactsTest {
     @Test
     void aRootThatHasMetNobodyExpectsTheIntroducedMembers() {
         Contacts contacts = of(core(5));
-        contacts.clusterChanged(List.of(core(5)));
+        contacts.clusterChanged(List.of(core(5)), 0);
         contacts.rootChanged(true, 0);
         contacts.introduced(List.of(edge(1)), 0);
         assertThat(contacts.expected()).containsExactly(core(5), edge(1));
