@@ -205,7 +205,7 @@ public final class NodeProcess {
         }
     }
 
-    /** Waits until it says that it is a member of its cluster, attached, and sees so many members in its tree. */
+    /** Waits until this node sees a single tree with that many members. */
     public void awaitTreeOf(int members) {
         await(name + " sees a tree of " + members)
                 .pollInterval(Duration.ofMillis(200))
@@ -216,10 +216,12 @@ public final class NodeProcess {
                 .until(() -> {
                     JsonNode nodes = get("/v1/tree").path("nodes");
                     int attached = 0;
+                    int roots = 0;
                     for (JsonNode node : nodes) {
                         attached += node.path("depth").asInt() >= 0 ? 1 : 0;
+                        roots += node.path("depth").asInt() == 0 ? 1 : 0;
                     }
-                    return attached == members;
+                    return attached == members && roots == 1;
                 });
     }
 

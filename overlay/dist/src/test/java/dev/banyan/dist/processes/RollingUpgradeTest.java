@@ -112,7 +112,7 @@ class RollingUpgradeTest {
         try (ProcessFleet fleet = new ProcessFleet(directory, NODES, settings)) {
             fleet.all().forEach(node -> node.install(release));
             List<NodeProcess> nodes = fleet.startAll().all();
-            awaitOneTree(fleet);
+            awaitRoster(fleet);
             int half = (NODES + 1) / 2;
             OldAndNewReleases releases = new OldAndNewReleases(
                     fleet,
@@ -279,9 +279,9 @@ class RollingUpgradeTest {
         }
     }
 
-    /** {@link NodeProcess#awaitTreeOf} also counts a node that is still the root of its own tree, which a released build omits from a send. */
-    private static void awaitOneTree(ProcessFleet fleet) {
-        await("one tree")
+    /** A send of a released build omits the members that the root does not list yet. */
+    private static void awaitRoster(ProcessFleet fleet) {
+        await("all members in the roster of the root")
                 .until(() -> fleet.node("n1")
                                 .get("/v1/status")
                                 .at("/place/subtreeMembers")
@@ -308,7 +308,7 @@ class RollingUpgradeTest {
                 node.signal("TERM");
                 assertThat(node.exitCode()).isZero();
                 node.install(CommandProcess.THIS_BUILD).start().awaitTreeOf(NODES);
-                awaitOneTree(fleet);
+                awaitRoster(fleet);
                 topic.subscribeAt(node);
                 topic.assertUnbroken();
                 node.awaitTransfer(
