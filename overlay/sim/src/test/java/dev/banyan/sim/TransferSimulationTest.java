@@ -280,6 +280,8 @@ class TransferSimulationTest {
         Simulation simulation = group.simulation();
         SplittableRandom random = new SplittableRandom(seed);
         int source = 1 + random.nextInt(MEMBERS - 1);
+        // In a younger group, the source's wait for new members would mask that of the new root.
+        simulation.runFor(Duration.ofSeconds(10));
         group.crash(0);
         simulation.runFor(Duration.ofMillis(random.nextInt(1500)));
         TransferId id = group.send(source, 1000, CHUNK, 1);

@@ -16,4 +16,17 @@ public interface GroupView {
 
     /** The core nodes that have joined the group so recently that they may still be in a tree of their own. */
     List<NodeId> recentMembers();
+
+    /** What this node knows of a core node. */
+    Presence presenceOf(NodeId member);
+
+    /** The state of a core node according to the cluster's list and the member table. */
+    enum Presence {
+        /** The cluster lists it, but it has never been in one tree with this node. */
+        JOINING,
+        /** It has been in one tree with this node, and is not known to have departed. */
+        JOINED,
+        /** It has left or failed. */
+        DEPARTED
+    }
 }

@@ -282,6 +282,12 @@ final class MemberResults {
         return members.containsKey(member.name());
     }
 
+    /** Whether this incarnation of the member, or a later one, is among the results. */
+    boolean knowsIncarnation(NodeId member) {
+        Known known = members.get(member.name());
+        return known != null && known.node.compareTo(member) >= 0;
+    }
+
     int size() {
         return members.size();
     }

@@ -386,10 +386,12 @@ final class MemberTracker {
         }
     }
 
-    /** Has the source wait for the recipients that it knows from the cluster, because the root may not have heard of them yet. */
+    /** Has the source of a send to all wait for the members that it knows from the cluster, because the root may not have heard of them yet. */
     void expectRecentMembers(TransferRecord transfer, long now) {
-        transfer.results.expect(
-                view.recentMembers().stream().filter(transfer::involves).toList(), now);
+        if (transfer.header.isForAll()) {
+            transfer.results.expect(
+                    new ExpectedMembers(view, now + settings.lostPatience().toNanos()));
+        }
     }
 
     /** The sites that should not relay to other sites. */

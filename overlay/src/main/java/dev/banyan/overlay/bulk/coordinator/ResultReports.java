@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.function.ObjLongConsumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The results of one transfer on their way through this node: what it says of itself and what its neighbours have told is gathered for a
@@ -61,10 +62,8 @@ final class ResultReports {
     /** At the source: it still gets the file itself. */
     private boolean grows;
 
-    /** At the source: recipients that have joined the group, but are not among the results yet. */
-    private final List<NodeId> expected = new ArrayList<>();
-
-    private long expectedUntilNanos;
+    /** Null unless this node is the source and waits for them. */
+    private @Nullable ExpectedMembers expected;
 
     private boolean leaving;
     private boolean farewellSaid;
@@ -164,7 +163,7 @@ final class ResultReports {
 
     /** At the source: whether it has all of the file and knows what became of all members, or has failed itself. */
     boolean isComplete() {
-        return sourceFailure.isPresent() || (!grows && expected.isEmpty() && results.isComplete());
+        return sourceFailure.isPresent() || (!grows && expected == null && results.isComplete());
     }
 
     /** At the source: whether it has all of the file, and results are outstanding. */
@@ -263,15 +262,17 @@ final class ResultReports {
         noteAtSource(results.coverRoster());
     }
 
-    /** At the source: keeps the transfer incomplete until these members are among the results, for at most {@code lost-patience}. */
-    void expect(List<NodeId> members, long nowNanos) {
-        expected.addAll(members);
-        expectedUntilNanos = nowNanos + settings.lostPatience().toNanos();
+    /** At the source: keeps the transfer incomplete until the wait for these members is over. */
+    void expect(ExpectedMembers members) {
+        expected = members;
     }
 
     /** Members that are not in the roster and whose reports ceased are gone. Also ends the wait that {@link #expect} has begun. */
     void expire(long nowNanos) {
-        noteAtSource(expected.removeIf(member -> nowNanos >= expectedUntilNanos || results.knows(member)));
+        if (expected != null && expected.settle(results, nowNanos)) {
+            expected = null;
+            noteAtSource(isComplete());
+        }
         noteAtSource(results.expire(nowNanos));
     }
 
@@ -361,7 +362,7 @@ final class ResultReports {
     /** When {@link #expire} or {@link #takeDue} has something to do, or {@link TreeProtocol#NEVER}. */
     long nextWakeNanos(Optional<NodeId> towardsSource, long nowNanos) {
         long wake = Math.min(results.nextExpiryNanos(), ownDueNanos(nowNanos));
-        wake = expected.isEmpty() ? wake : Math.min(wake, expectedUntilNanos);
+        wake = expected == null ? wake : Math.min(wake, expected.untilNanos);
         wake = isSource && !isComplete() ? Math.min(wake, silenceDueNanos) : wake;
         wake = extraNanos > 0 ? Math.min(wake, Math.max(nowNanos, sum.nextWakeNanos(towardsSource))) : wake;
         boolean waiting = towardsSource.isPresent() && results.hasNews();

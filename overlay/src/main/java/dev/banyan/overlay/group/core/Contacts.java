@@ -70,15 +70,18 @@ final class Contacts {
         cluster = List.copyOf(oldestFirst);
     }
 
-    /** The other core nodes that the cluster has listed recently, except those that are known to have departed. */
+    boolean isListed(NodeId member) {
+        return clusterList().contains(member);
+    }
+
+    /** The other core nodes that have recently appeared in the cluster's list. */
     List<NodeId> recentMembers(long nowNanos) {
         if (nowNanos >= recentUntilNanos) {
             return List.of();
         }
         Set<NodeId> earlier = new TreeSet<>(established);
         return clusterList().stream()
-                .filter(member ->
-                        !member.name().equals(self.name()) && !earlier.contains(member) && !table.hasDeparted(member))
+                .filter(member -> !member.name().equals(self.name()) && !earlier.contains(member))
                 .toList();
     }
 

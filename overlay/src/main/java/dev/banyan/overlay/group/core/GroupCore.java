@@ -210,6 +210,15 @@ public final class GroupCore {
         }
 
         @Override
+        public Presence presenceOf(NodeId member) {
+            StateCore shared = state;
+            if (!contacts.isListed(member) || (shared != null && shared.hasDeparted(member))) {
+                return Presence.DEPARTED;
+            }
+            return shared == null || shared.hasEntryOf(member) ? Presence.JOINED : Presence.JOINING;
+        }
+
+        @Override
         public Optional<NodeId> childTowards(NodeId member) {
             return attachment.childTowards(member);
         }

@@ -175,6 +175,12 @@ public final class StateCore {
                 && (entry.value().isEmpty() || !isAlive(entry));
     }
 
+    /** Whether the member table has an entry of this incarnation or a later one. */
+    public boolean hasEntryOf(NodeId member) {
+        Entry entry = entries.get(member.name(), MEMBER_TABLE);
+        return entry != null && entry.life() >= member.incarnation();
+    }
+
     /** An owner's value in a table, whether or not it is still a member. */
     public Optional<Value> valueOf(String owner, String table) {
         return Optional.ofNullable(entries.get(owner, table)).flatMap(Entry::value);

@@ -9,6 +9,12 @@ import java.util.Optional;
 /** The view of a coordinator that knows only its tree neighbours. */
 public final class NeighboursOnly implements GroupView {
     final List<NodeId> recent = new ArrayList<>();
+    Presence presence = Presence.JOINING;
+
+    @Override
+    public Presence presenceOf(NodeId member) {
+        return presence;
+    }
 
     @Override
     public List<NodeId> recentMembers() {

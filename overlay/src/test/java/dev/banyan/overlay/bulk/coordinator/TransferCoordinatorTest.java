@@ -529,10 +529,37 @@ class TransferCoordinatorTest extends OneDirectory {
     }
 
     @Test
-    void aSourceWaitsForANewMemberOnlyAsLongAsForALostOne() {
+    void aNewMemberThatDoesNotAttachInTimeIsReportedAsGone() {
         sendWhileTheRootHasNotHeardOf(X, OWN);
         after(LOST_PATIENCE.toMillis());
         assertThat(isOver()).isTrue();
+        assertThat(directory.outcome(OWN.id()).orElseThrow().unverified())
+                .containsExactly(new ResultEntry(X, 0, new MemberState.Gone()));
+    }
+
+    @Test
+    void aNewMemberThatTheRootHadAlreadyLostIsNotCounted() {
+        view.presence = GroupView.Presence.JOINED;
+        sendWhileTheRootHasNotHeardOf(X, OWN);
+        after(LOST_PATIENCE.toMillis());
+        assertThat(isOver()).isTrue();
+        assertThat(directory.outcome(OWN.id()).orElseThrow().unverified()).isEmpty();
+    }
+
+    @Test
+    void theWaitForANewMemberEndsWhenItDeparts() {
+        sendWhileTheRootHasNotHeardOf(X, OWN);
+        view.presence = GroupView.Presence.DEPARTED;
+        after(1000);
+        assertThat(isOver()).isTrue();
+        assertThat(directory.outcome(OWN.id()).orElseThrow().unverified()).isEmpty();
+    }
+
+    @Test
+    void anEarlierIncarnationDoesNotEndTheWaitForARestartedMember() {
+        sendWhileTheRootHasNotHeardOf(new NodeId(X.name(), X.incarnation() + 1, X.address()), OWN);
+        from(PARENT, results(OWN.id(), true, new ResultEntry(X, 0, new MemberState.Gone())));
+        assertThat(isOver()).isFalse();
     }
 
     @Test
