@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** With hosts that are network namespaces; skipped where this user or this system cannot make them. */
+@Tag("benchmark")
 class LinkCutTest {
     private static final int BYTES = 16 << 20;
     private static final BitRate RATE = new BitRate(40_000_000);
@@ -27,32 +28,13 @@ class LinkCutTest {
     /** Second of three, each of which passes the file on to the next. */
     private static final int CUT = 2;
 
-    /** The source's traffic with headers: copies of the file until the link healed, and copies of the remainder afterwards. */
-    private record SourceCopies(double untilHealed, double ofRemainder) {}
-
     @BeforeEach
     void hostsCanBeMade() {
         TestNetwork.assumeItCanBeMade();
     }
 
     @Test
-    @Tag("benchmark")
-    void aMemberThatIsCutOffDelaysNobodyAndResumesWhenItsLinkHeals() {
-        assertThat(assertDeliveryAcrossACut().untilHealed()).isGreaterThanOrEqualTo(1.0);
-    }
-
-    /** Needs a stable chain. On starved hosts, links time out and members take turns as the child of the source, which serves each of them. */
-    @Test
-    @Tag("measured")
-    void aCutCostsTheSourceNoSecondCopy() {
-        SourceCopies copies = assertDeliveryAcrossACut();
-
-        assertThat(copies.untilHealed()).isBetween(1.0, 1.5);
-        // The chain is full, so the returning member may displace the child of the source.
-        assertThat(copies.ofRemainder()).isLessThan(1.5);
-    }
-
-    private static SourceCopies assertDeliveryAcrossACut() {
+    void whoIsCutOffInMidTransferKeepsNobodyWaitingAndGetsTheRestWhenTheLinkIsHealed() {
         try (HostNetwork network = new HostNetwork(4, host -> RATE, Duration.ZERO);
                 PartFleet fleet = new PartFleet()) {
             Path original = fleet.scratch().resolve("file");
@@ -78,17 +60,21 @@ class LinkCutTest {
                             .findValuesAsText("name")
                             .contains("host-" + CUT));
             long sentUntilHealed = network.sentBytes(0);
+            assertThat((double) (sentUntilHealed - sentBefore) / BYTES)
+                    .as("copies that the source has sent, headers included")
+                    .isBetween(1.0, 1.5);
             long receivedBefore = ask(cut, "status", name).path("received").asLong();
             setLink(network, "up");
             ask(cut, "received", name);
 
             long resumedBytes = ask(cut, "status", name).path("received").asLong() - receivedBefore;
             assertThat(resumedBytes).as("bytes received after the cut").isBetween(1L, BYTES - 1L);
-            long sentAfterwards = network.sentBytes(0) - sentUntilHealed;
+            // The chain is full, so the returning member may displace the child of the source.
+            assertThat((double) (network.sentBytes(0) - sentUntilHealed) / resumedBytes)
+                    .as("copies of the remainder that the source has sent, headers included")
+                    .isLessThan(1.5);
             // Compares all copies with the file.
             crew.clear(original, file);
-            return new SourceCopies(
-                    (double) (sentUntilHealed - sentBefore) / BYTES, (double) sentAfterwards / resumedBytes);
         }
     }
 
