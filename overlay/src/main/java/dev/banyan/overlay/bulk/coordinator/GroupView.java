@@ -17,7 +17,7 @@ public interface GroupView {
     /** The core nodes that have joined the group so recently that they may still be in a tree of their own. */
     List<NodeId> recentMembers();
 
-    /** What this node knows of a core node. */
+    /** Returns the membership state of a core node. */
     Presence presenceOf(NodeId member);
 
     /** The state of a core node according to the cluster's list and the member table. */
