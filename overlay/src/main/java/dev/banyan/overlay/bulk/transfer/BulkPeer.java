@@ -44,6 +44,9 @@ final class BulkPeer {
     /** Both ends have it, and the shell knows. */
     boolean done;
 
+    /** As the upstream, the peer offered chunks but did not send them; see {@link CatchUp}. */
+    boolean stalled;
+
     boolean suspected;
     boolean pureRelay;
     /** Chunks of the peer's that were wrong: as far as it knows it need not send them again. */

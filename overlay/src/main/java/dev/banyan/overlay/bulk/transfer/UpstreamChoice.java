@@ -62,6 +62,7 @@ final class UpstreamChoice {
 
     private final TransferState state;
     private final Optional<NodeId> learntFrom;
+    private final CatchUp catchUp;
     private Turn[] turns;
 
     private boolean begun;
@@ -74,6 +75,8 @@ final class UpstreamChoice {
     UpstreamChoice(TransferState state, Optional<NodeId> learntFrom) {
         this.state = state;
         this.learntFrom = learntFrom;
+        long patienceNanos = state.settings.planPatience().toNanos();
+        this.catchUp = new CatchUp(state, SOURCE_PATIENCES * patienceNanos, BUSY_GRACE_PATIENCES * patienceNanos);
         this.turns = Turn.ofEach(state.stripeCount());
     }
 
@@ -97,6 +100,9 @@ final class UpstreamChoice {
     }
 
     private long graceEndsNanos(int stripe) {
+        if (!state.header.isPlanned()) {
+            return catchUp.graceEndsNanos();
+        }
         long nanos = hasFailed(stripe) ? graceNanos : busyGraceNanos;
         return nanos == 0 ? Long.MIN_VALUE : Math.max(graceBeganNanos, state.cameNanos[stripe]) + nanos;
     }
@@ -158,10 +164,12 @@ final class UpstreamChoice {
             state.activeNanos[stripe] = state.nowNanos;
         }
         noteLoss(stripe, current);
+        catchUp.update(current);
         BulkPeer better = asPlanned(stripe, current);
         if (better == null) {
             better = current == null || current.suspected ? first(stripe) : otherThan(stripe, current);
         }
+        better = catchUp.upstream(current, better == null ? current : better);
         if (better != null && better != current) {
             if (current != null && turns[stripe].takenAsPlanned == current.number) {
                 returnLater(stripe, current);

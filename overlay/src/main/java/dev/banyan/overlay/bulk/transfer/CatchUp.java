@@ -1,0 +1,121 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the source of an unplanned transfer from sending chunks twice after a tree repair. A node that has received
+ * some chunks and then connects to the source often displaces a member that is ahead of it, and becomes that member's
+ * parent. It therefore waits briefly for other links, and catches up from a neighbour before it uses the source.
+ */
+final class CatchUp {
+    /** The only stripe of an unplanned transfer. */
+    private static final int STRIPE = 0;
+
+    /** A smaller remainder costs the source less than the wait costs the recipients. */
+    private static final long REMAINDER_BYTES_MIN = 1 << 20;
+
+    /** The neighbour may be much slower than the source, so catching up takes at most this many grace periods. */
+    private static final int GRACE_PERIODS_MAX = 15;
+
+    private final TransferState state;
+    private final long graceNanos;
+    private final long pauseNanos;
+
+    private @Nullable BulkPeer sourceLink;
+    private @Nullable BulkPeer lastUpstream;
+    private boolean active;
+    private long receivedBytesAtGrace;
+    private long graceEndsNanos = Long.MIN_VALUE;
+
+    /**
+     * @param graceNanos the minimum time for which a new link to the source stays unused
+     * @param pauseNanos how long this node waits for a silent relay, counted from the last chunk
+     */
+    CatchUp(TransferState state, long graceNanos, long pauseNanos) {
+        this.state = state;
+        this.graceNanos = graceNanos;
+        this.pauseNanos = pauseNanos;
+    }
+
+    /** Starts the grace period if there is a new link to the source. */
+    void update(@Nullable BulkPeer current) {
+        lastUpstream = current == null ? lastUpstream : current;
+        if (state.header.isPlanned() || (sourceLink != null && state.links.containsKey(sourceLink.number))) {
+            return;
+        }
+        sourceLink = state.links.values().stream()
+                .filter(state::leadsToSource)
+                .findFirst()
+                .orElse(null);
+        // Without progress in between, a flapping link would renew the grace period indefinitely.
+        if (sourceLink != null && state.counters.receivedBytes > receivedBytesAtGrace && isRemainderLarge()) {
+            receivedBytesAtGrace = state.counters.receivedBytes;
+            active = true;
+            graceEndsNanos = state.nowNanos + graceNanos;
+            if (hasSilentRelay()) {
+                graceEndsNanos = Math.max(graceEndsNanos, state.cameNanos[STRIPE] + pauseNanos);
+            }
+        }
+    }
+
+    /** A silent relay may only be paused, and hold chunks that the source has sent. A crashed one closes its link. */
+    private boolean hasSilentRelay() {
+        long idleAtNanos =
+                state.cameNanos[STRIPE] + state.settings.upstreamIdle().toNanos();
+        return lastUpstream != null
+                && !state.leadsToSource(lastUpstream)
+                && (lastUpstream.suspected || state.nowNanos >= idleAtNanos);
+    }
+
+    private boolean isRemainderLarge() {
+        return !state.pureRelay
+                && state.bytesOf(state.chunks.lackingCount(), state.chunks::lacks) >= REMAINDER_BYTES_MIN;
+    }
+
+    /** Returns the end of the latest grace period, or {@link Long#MIN_VALUE} if none has started. */
+    long graceEndsNanos() {
+        return graceEndsNanos;
+    }
+
+    /**
+     * Returns the upstream to use: a neighbour that is ahead of this node if {@code chosen} is the source, and otherwise
+     * {@code chosen}. A neighbour that offers chunks but stops sending them is not preferred again. At the time
+     * limit, the node returns to the source.
+     */
+    @Nullable
+    BulkPeer upstream(@Nullable BulkPeer current, @Nullable BulkPeer chosen) {
+        if (active && state.nowNanos >= graceEndsNanos + GRACE_PERIODS_MAX * graceNanos) {
+            active = false;
+            return sourceLink != null && sourceLink.isUsable() ? sourceLink : chosen;
+        }
+        if (!active || state.pureRelay || chosen == null || !state.leadsToSource(chosen)) {
+            return chosen;
+        }
+        BitSet missing = state.chunks.missing();
+        if (current != null && current != chosen && current.offersOf(missing) > 0) {
+            if (mayReplaceSource(current) && state.nowNanos < patienceEndsNanos()) {
+                return current;
+            }
+            current.stalled |= !current.suspected;
+        }
+        return state.links.values().stream()
+                .filter(this::mayReplaceSource)
+                .filter(link -> link.offersOf(missing) > state.settings.requestWindow())
+                .findFirst()
+                .orElse(chosen);
+    }
+
+    /** A busy neighbour may be silent for the length of a grace period. */
+    private long patienceEndsNanos() {
+        return state.activeNanos[STRIPE] + graceNanos;
+    }
+
+    private boolean mayReplaceSource(BulkPeer link) {
+        return link.isUsable()
+                && !link.stalled
+                && !link.remote
+                && !state.leadsToSource(link)
+                && !state.atFault.contains(link.peer);
+    }
+}
