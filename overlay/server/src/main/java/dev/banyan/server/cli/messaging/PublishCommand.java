@@ -223,11 +223,20 @@ public final class PublishCommand implements Runnable {
                 .forEach(gone -> text.append(", not by ")
                         .append(gone.member())
                         .append(" (")
-                        .append(gone.cause())
+                        .append(causeText(gone.cause()))
                         .append(')'));
         if (acknowledgement.rootChanged()) {
             text.append("; the root may have changed during delivery");
         }
         return text.toString();
+    }
+
+    private static String causeText(String cause) {
+        return switch (cause) {
+            case "LEFT" -> "left the group";
+            case "STRUCK" -> "stopped responding";
+            case "DEMOTED" -> "too slow";
+            default -> cause;
+        };
     }
 }
