@@ -51,8 +51,8 @@ public final class ImageCommands {
      */
     public record Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {}
 
-    /** A recorded push, the images that have expired with it, and the identical images that it has replaced. */
-    public record Result(List<PushedImage> added, List<PushedImage> expired, List<PushedImage> repeated) {}
+    /** A recorded push, the images that have expired with it, and those to which its tags pointed before. */
+    public record Result(List<PushedImage> added, List<PushedImage> expired, List<PushedImage> previous) {}
 
     private final DeployContext context;
     private final ImageSurveys surveys;
@@ -133,7 +133,7 @@ public final class ImageCommands {
                         context.host().group(),
                         added,
                         Stream.concat(expired.stream(), repeated.stream()).toList());
-        return new Result(added, expired, repeated);
+        return new Result(added, expired, catalog.newestWithTagsOf(added));
     }
 
     private Content store(Source image) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -40,12 +41,27 @@ public final class NodeImages implements ImageBackend {
             ImageCommands.Result result =
                     commands.push(archive.sources(), options).join();
             List<String> notes = new ArrayList<>(archive.notes());
-            result.repeated().stream()
-                    .map(image -> image.repository() + ":" + image.tag())
-                    .distinct()
-                    .forEach(name -> notes.add(name + " is unchanged; any savings shown include its earlier push"));
+            result.previous()
+                    .forEach(previous -> result.added().stream()
+                            .filter(image -> image.repository().equals(previous.repository())
+                                    && image.tag().equals(previous.tag()))
+                            .forEach(image -> comparison(previous, image).ifPresent(notes::add)));
             return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
         });
+    }
+
+    /** Returns a note if a push widens its tag to all members, or changes nothing. */
+    private static Optional<String> comparison(PushedImage previous, PushedImage pushed) {
+        String name = pushed.repository() + ":" + pushed.tag();
+        if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {
+            return Optional.of(name + " now targets all members; its last push had --where " + previous.selector());
+        }
+        boolean isUnchanged = pushed.selector().equals(previous.selector())
+                && pushed.digest().equals(previous.digest())
+                && pushed.content().equals(previous.content());
+        return isUnchanged
+                ? Optional.of(name + " is unchanged; any savings shown include its earlier push")
+                : Optional.empty();
     }
 
     @Override

@@ -84,6 +84,15 @@ public final class ImageCatalog {
                 .toList();
     }
 
+    /** For each tag of a push, the newest image with that tag, regardless of its selector. */
+    public List<PushedImage> newestWithTagsOf(List<PushedImage> added) {
+        return added.stream()
+                .flatMap(image -> of(image.repository()).stream()
+                        .filter(old -> old.tag().equals(image.tag()))
+                        .limit(1))
+                .toList();
+    }
+
     /** The images that expire with a push. */
     public List<PushedImage> expiredBy(List<PushedImage> added) {
         List<PushedImage> images = new ArrayList<>(all());

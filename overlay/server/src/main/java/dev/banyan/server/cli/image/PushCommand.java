@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
         name = "push",
         description = {
             "Push the images of an archive to members.",
-            "Members need banyan.mirror.port, a receive directory, and this node in banyan.deploy.from. Those that are offline, or match the selector later, catch up on their own, even if this node is gone. No hook runs.",
+            "Members need banyan.mirror.port, a receive directory, and this node in banyan.deploy.from. Those that are offline, or match the selector later, catch up from any member that has the images. No hook runs.",
             "The exit code is 0 only if the targets that are online serve the images."
         },
         footer = {
@@ -133,6 +133,11 @@ final class PushCommand implements Runnable {
         } else {
             ImageText.members(progress.members()).forEach(console::print);
             SavingsText.of(last.savings()).ifPresent(text -> console.note("banyan: " + text));
+        }
+        String author = pushed.images().get(0).author();
+        if (progress.isOnlyOn(author)) {
+            console.note("banyan: warning: only " + author
+                    + " has the image, so other members can catch up only while it runs; check 'banyan members'");
         }
         Optional<String> failure = progress.failure(maxFailures);
         if (!detach && failure.isPresent()) {

@@ -66,6 +66,13 @@ final class PushProgress {
         return List.copyOf(members.values());
     }
 
+    /** Whether this member has the image and no other does. Certificates ignore the case of names. */
+    boolean isOnlyOn(String name) {
+        return count("READY") == 1
+                && members.values().stream()
+                        .anyMatch(member -> is(member, "READY") && member.name().equalsIgnoreCase(name));
+    }
+
     boolean hasEnded() {
         return count("READY", "FAILED", "REFUSED", "OFFLINE") == members.size();
     }

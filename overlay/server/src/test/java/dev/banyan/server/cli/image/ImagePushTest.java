@@ -288,6 +288,24 @@ class ImagePushTest {
         assertThat(push("issuer", "twice:1", "1").succeeds().err()).doesNotContain("unchanged");
         assertThat(push("issuer", "twice:1", "1").succeeds().err()).contains("twice:1 is unchanged");
         assertThat(push("issuer", "twice:1", "2").succeeds().err()).doesNotContain("unchanged");
+        assertThat(push("issuer", "twice:1", "1").succeeds().err())
+                .as("a reverted tag")
+                .doesNotContain("unchanged");
+    }
+
+    @Test
+    void reportsThatAForgottenSelectorWidensATag() throws Exception {
+        push("issuer", "wide:1", "1", "--where", "role=web").succeeds();
+        assertThat(push("issuer", "wide:1", "1").succeeds().err())
+                .contains("wide:1 now targets all members", "--where role=web")
+                .doesNotContain("unchanged");
+    }
+
+    @Test
+    void statusNamesTheDigest() throws Exception {
+        String digest = digest(push("issuer", "shown:1", "1"));
+        assertThat(nodes.at("issuer", "image", "status", "shown:1").succeeds().err())
+                .contains(digest);
     }
 
     @Test

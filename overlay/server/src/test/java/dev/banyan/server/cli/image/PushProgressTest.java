@@ -34,6 +34,15 @@ class PushProgressTest {
     }
 
     @Test
+    void detectsThatOnlyOneMemberHasTheImage() {
+        report(0, "READY", "OFFLINE");
+        assertThat(progress.isOnlyOn("a")).isTrue();
+        assertThat(progress.isOnlyOn("b")).isFalse();
+        report(1, "READY", "READY");
+        assertThat(progress.isOnlyOn("a")).isFalse();
+    }
+
+    @Test
     void neverSucceedsWithoutAMemberThatHasTheImage() {
         report(0, "OFFLINE", "FAILED");
         assertThat(progress.failure(1)).contains("no member has the image");
