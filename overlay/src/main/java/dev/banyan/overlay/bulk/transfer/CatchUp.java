@@ -4,9 +4,9 @@ import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the source of an unplanned transfer from sending chunks twice after a tree repair. A node that has received
- * some chunks and then connects to the source often displaces a member that is ahead of it, and becomes that member's
- * parent. It therefore waits briefly for other links, and catches up from a neighbour before it uses the source.
+ * Keeps the source of an unplanned transfer from sending chunks twice after a tree repair. A node that a repair
+ * connects to the source is often behind other members: its paused relay, or the member that it displaces. It therefore
+ * waits for other links, and catches up from a neighbour before it uses the source.
  */
 final class CatchUp {
     /** The only stripe of an unplanned transfer. */
@@ -25,21 +25,26 @@ final class CatchUp {
     private @Nullable BulkPeer sourceLink;
     private @Nullable BulkPeer lastUpstream;
     private boolean active;
-    private long receivedBytesAtGrace;
+    private boolean expectsSource;
+    private long beganNanos = Long.MAX_VALUE;
+    private long receivedBytesAtGrace = -1;
     private long graceEndsNanos = Long.MIN_VALUE;
 
     /**
+     * @param announcedBySource whether this node began as the source's neighbour, so that its first link is no repair
      * @param graceNanos the minimum time for which a new link to the source stays unused
      * @param pauseNanos how long this node waits for a silent relay, counted from the last chunk
      */
-    CatchUp(TransferState state, long graceNanos, long pauseNanos) {
+    CatchUp(TransferState state, boolean announcedBySource, long graceNanos, long pauseNanos) {
         this.state = state;
+        this.expectsSource = announcedBySource;
         this.graceNanos = graceNanos;
         this.pauseNanos = pauseNanos;
     }
 
     /** Starts the grace period if there is a new link to the source. */
     void update(@Nullable BulkPeer current) {
+        beganNanos = Math.min(beganNanos, state.nowNanos);
         lastUpstream = current == null ? lastUpstream : current;
         if (state.header.isPlanned() || (sourceLink != null && state.links.containsKey(sourceLink.number))) {
             return;
@@ -48,24 +53,34 @@ final class CatchUp {
                 .filter(state::leadsToSource)
                 .findFirst()
                 .orElse(null);
+        if (sourceLink == null) {
+            return;
+        }
+        boolean isOrphan = !expectsSource && (current == null || current.suspected);
+        boolean isRepair = isOrphan || state.counters.receivedBytes > 0;
+        expectsSource = false;
         // Without progress in between, a flapping link would renew the grace period indefinitely.
-        if (sourceLink != null && state.counters.receivedBytes > receivedBytesAtGrace && isRemainderLarge()) {
+        if (isRepair && state.counters.receivedBytes > receivedBytesAtGrace && isRemainderLarge()) {
             receivedBytesAtGrace = state.counters.receivedBytes;
             active = true;
             graceEndsNanos = state.nowNanos + graceNanos;
             if (hasSilentRelay()) {
-                graceEndsNanos = Math.max(graceEndsNanos, state.cameNanos[STRIPE] + pauseNanos);
+                // A busy group may take many seconds to deliver the first chunk, and those must not shorten the wait.
+                long fromNanos = state.counters.receivedBytes > 0 ? lastProgressNanos() : state.nowNanos;
+                graceEndsNanos = Math.max(graceEndsNanos, fromNanos + pauseNanos);
             }
         }
     }
 
     /** A silent relay may only be paused, and hold chunks that the source has sent. A crashed one closes its link. */
     private boolean hasSilentRelay() {
-        long idleAtNanos =
-                state.cameNanos[STRIPE] + state.settings.upstreamIdle().toNanos();
-        return lastUpstream != null
-                && !state.leadsToSource(lastUpstream)
-                && (lastUpstream.suspected || state.nowNanos >= idleAtNanos);
+        long idleAtNanos = lastProgressNanos() + state.settings.upstreamIdle().toNanos();
+        boolean isIdle = state.nowNanos >= idleAtNanos;
+        return lastUpstream == null ? isIdle : !state.leadsToSource(lastUpstream) && (lastUpstream.suspected || isIdle);
+    }
+
+    private long lastProgressNanos() {
+        return Math.max(beganNanos, state.cameNanos[STRIPE]);
     }
 
     private boolean isRemainderLarge() {

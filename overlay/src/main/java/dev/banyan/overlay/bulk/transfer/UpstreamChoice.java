@@ -76,7 +76,11 @@ final class UpstreamChoice {
         this.state = state;
         this.learntFrom = learntFrom;
         long patienceNanos = state.settings.planPatience().toNanos();
-        this.catchUp = new CatchUp(state, SOURCE_PATIENCES * patienceNanos, BUSY_GRACE_PATIENCES * patienceNanos);
+        this.catchUp = new CatchUp(
+                state,
+                learntFrom.equals(Optional.of(state.header.source())),
+                SOURCE_PATIENCES * patienceNanos,
+                BUSY_GRACE_PATIENCES * patienceNanos);
         this.turns = Turn.ofEach(state.stripeCount());
     }
 

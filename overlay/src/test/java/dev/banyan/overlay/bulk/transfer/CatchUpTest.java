@@ -83,6 +83,15 @@ class CatchUpTest {
     }
 
     @Test
+    void waitsForARelayThatFallsSilentBeforeItsFirstChunk() {
+        CoreProbe orphan = CoreProbe.receiver().openParent(ALL).after(3000).linkClosed(CoreProbe.UP);
+        orphan.open(SOURCE, orphan.core.header().source().name(), LinkRole.PARENT, ALL)
+                .after(9999);
+        assertThat(orphan.upstreamLink(0)).isEmpty();
+        assertThat(orphan.after(1).upstreamLink(0)).hasValue(SOURCE);
+    }
+
+    @Test
     void doesNotWaitLongerForACrashedRelay() {
         receiveFromRelay().linkClosed(FIRST_LINK);
         assertThat(connectToSource(SOURCE).after(2000).upstreamLink(0)).hasValue(SOURCE);
