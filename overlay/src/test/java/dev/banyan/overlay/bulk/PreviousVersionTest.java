@@ -77,13 +77,15 @@ class PreviousVersionTest extends TransferNodes {
         TransferNode relay = node("relay");
         TransferNode member = nodeThatHas("member", replaced(10, 1, 5));
         TransferHeader header = source.send(original, CHUNK_BYTES);
-        source.runner().limit(20_000_000);
+        // Holds back the relay's chunks while the member searches its disk.
+        source.runner().limit(500_000);
         relay.receive(header, source);
         member.receive(header, relay);
         receivesWithAtMost(member, 1);
         assertThat(relay.isVerified())
                 .as("the digests came long before its chunks")
                 .isFalse();
+        source.runner().limit(0);
         receivesWithAtMost(relay, FILE_BYTES / CHUNK_BYTES + 2);
     }
 

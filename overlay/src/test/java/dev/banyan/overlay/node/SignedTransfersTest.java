@@ -71,6 +71,8 @@ class SignedTransfersTest {
         nodes.start(
                 "web",
                 settings -> strict(settings, "web", webFiles)
+                        // Otherwise it may displace the relay, whose proxy adds latency.
+                        .with("banyan.tree.fan-out", 0)
                         .with("banyan.receive.signature-timeout", Duration.ofSeconds(3)));
         party.add("web");
         party.awaitTreeOf(3);
