@@ -67,6 +67,16 @@ final class KubernetesCluster {
         return control.run("kubectl -n banyan " + arguments);
     }
 
+    /**
+     * Deletes pods or volume claims, and waits until none is terminating. The wait of {@code kubectl delete} can hang
+     * if a StatefulSet recreates a pod with the same name.
+     */
+    void delete(String arguments) {
+        kubectl("delete --wait=false " + arguments);
+        control.awaitSuccess(
+                "kubectl -n banyan get pods,pvc -o json | jq -en 'input | all(.items[]; .metadata.deletionTimestamp == null)'");
+    }
+
     /** Pushes an image whose one layer contains busybox and the output of a command. Returns the size of that layer in bytes. */
     long push(String image, String data) {
         return Long.parseLong(

@@ -161,7 +161,7 @@ class KubernetesTest {
     @Test
     @Order(5)
     void theClusterFormsAgainAfterTheLossOfAllCorePods() {
-        cluster.kubectl("delete pods " + CORE);
+        cluster.delete("pods " + CORE);
         pullNewImage();
         awaitOneCluster(3);
     }
@@ -172,7 +172,7 @@ class KubernetesTest {
         String ca = cluster.kubectl(CA);
         control.run(guide("ca backup"));
 
-        cluster.kubectl("delete pvc/data-banyan-core-0 pod/banyan-core-0");
+        cluster.delete("pvc/data-banyan-core-0 pod/banyan-core-0");
         control.awaitSuccess("kubectl -n banyan logs banyan-core-0 -c prepare | grep 'banyan ca restore'");
         control.run(guide("ca restore"));
 
@@ -223,7 +223,7 @@ class KubernetesTest {
                         + REGISTRY + "/banyan >notes");
         control.awaitSuccess("kubectl -n banyan get pod banyan-core-0");
         control.run("grep '^  ' notes | bash -e");
-        cluster.kubectl("delete pods --field-selector metadata.name!=banyan-core-0 --now");
+        cluster.delete("pods --field-selector metadata.name!=banyan-core-0 --now");
         awaitOneCluster(2);
         String identities =
                 "cat /var/lib/banyan/state/identity/certificate.pem; kubectl -n banyan exec banyan-core-0 -c banyan -- ls /var/lib/banyan/state/issuer/tokens";
