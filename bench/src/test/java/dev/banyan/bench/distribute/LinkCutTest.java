@@ -59,14 +59,22 @@ class LinkCutTest {
                             .path("subtree")
                             .findValuesAsText("name")
                             .contains("host-" + CUT));
+            long sentUntilHealed = network.sentBytes(0);
+            assertThat((double) (sentUntilHealed - sentBefore) / BYTES)
+                    .as("copies that the source has sent, headers included")
+                    .isBetween(1.0, 1.5);
             long receivedBefore = ask(cut, "status", name).path("received").asLong();
             setLink(network, "up");
             ask(cut, "received", name);
 
             long resumedBytes = ask(cut, "status", name).path("received").asLong() - receivedBefore;
             assertThat(resumedBytes).as("bytes received after the cut").isBetween(1L, BYTES - 1L);
+            // The chain is full, so the returning member may displace the child of the source.
+            assertThat((double) (network.sentBytes(0) - sentUntilHealed) / resumedBytes)
+                    .as("copies of the remainder that the source has sent, headers included")
+                    .isLessThan(1.5);
             assertThat((double) (network.sentBytes(0) - sentBefore) / BYTES)
-                    .as("copies that the source has sent, headers included")
+                    .as("copies that the source has sent in the whole run, headers included")
                     .isBetween(1.0, 1.5);
             // Compares all copies with the file.
             crew.clear(original, file);
