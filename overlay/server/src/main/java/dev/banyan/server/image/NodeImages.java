@@ -43,8 +43,7 @@ public final class NodeImages implements ImageBackend {
             List<String> notes = new ArrayList<>(archive.notes());
             result.previous()
                     .forEach(previous -> result.added().stream()
-                            .filter(image -> image.repository().equals(previous.repository())
-                                    && image.tag().equals(previous.tag()))
+                            .filter(image -> image.overrides(previous))
                             .forEach(image -> comparison(previous, image).ifPresent(notes::add)));
             return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
         });
@@ -52,14 +51,11 @@ public final class NodeImages implements ImageBackend {
 
     /** Returns a note if a push widens its tag to all members, or changes nothing. */
     private static Optional<String> comparison(PushedImage previous, PushedImage pushed) {
-        String name = pushed.repository() + ":" + pushed.tag();
+        String name = pushed.name();
         if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {
             return Optional.of(name + " now targets all members; its last push had --where " + previous.selector());
         }
-        boolean isUnchanged = pushed.selector().equals(previous.selector())
-                && pushed.digest().equals(previous.digest())
-                && pushed.content().equals(previous.content());
-        return isUnchanged
+        return pushed.repeats(previous)
                 ? Optional.of(name + " is unchanged; any savings shown include its earlier push")
                 : Optional.empty();
     }

@@ -77,19 +77,15 @@ public final class ImageCatalog {
     /** The images that a push only repeats. They do not count as pushes to keep. The same index with other platforms is no repetition. */
     public List<PushedImage> repeatedBy(List<PushedImage> added) {
         return added.stream()
-                .flatMap(image -> of(image.repository()).stream()
-                        .filter(old -> image.replaces(old)
-                                && image.digest().equals(old.digest())
-                                && image.content().equals(old.content())))
+                .flatMap(image -> of(image.repository()).stream().filter(image::repeats))
                 .toList();
     }
 
     /** For each tag of a push, the newest image with that tag, regardless of its selector. */
     public List<PushedImage> newestWithTagsOf(List<PushedImage> added) {
         return added.stream()
-                .flatMap(image -> of(image.repository()).stream()
-                        .filter(old -> old.tag().equals(image.tag()))
-                        .limit(1))
+                .flatMap(image ->
+                        of(image.repository()).stream().filter(image::overrides).limit(1))
                 .toList();
     }
 

@@ -45,12 +45,17 @@ public record PushedImage(
     }
 
     /** Whether this is a later push of the same tag. */
-    boolean overrides(PushedImage other) {
+    public boolean overrides(PushedImage other) {
         return tag.equals(other.tag) && repository.equals(other.repository) && ORDER.compare(this, other) < 0;
     }
 
     /** Whether it also has the same selector, so that the tag leaves the other image on all members. */
     boolean replaces(PushedImage other) {
         return overrides(other) && selector().equals(other.selector());
+    }
+
+    /** Whether this is a later push of the same tag with the same selector, digest and content. */
+    public boolean repeats(PushedImage other) {
+        return replaces(other) && digest.equals(other.digest) && content.equals(other.content);
     }
 }
