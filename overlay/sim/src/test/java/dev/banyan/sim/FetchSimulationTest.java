@@ -2,6 +2,7 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.sim.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Content from outside the group that clients of some members want. */
@@ -209,6 +211,69 @@ class FetchSimulationTest {
         all().forEach(client -> group.want(client, KEY));
 
         assertOneFetchOutlastsShortPartition(group);
+    }
+
+    private static SimGroup establishedGroup(long seed, int members) {
+        SimGroup group = SimGroups.grownOnUplinks(SimGroups.keeping(seed, 2, KEEP), members, UPLINK);
+        group.origin().serve(CHUNK, CHUNK, UPLINK);
+        group.simulation().runFor(Duration.ofSeconds(15));
+        return group;
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void twoMembersThatAreSeparatedForSecondsFetchItOnce(long seed) {
+        SimGroup group = establishedGroup(seed, 2);
+        group.simulation().partition(List.of(0), List.of(1));
+        group.want(0, KEY);
+        group.want(1, KEY);
+        group.simulation().runFor(Duration.ofSeconds(6));
+        group.simulation().healAll();
+
+        getIt(group, List.of(0, 1), Duration.ofSeconds(30));
+        assertFetchCount(group, 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aRootThatIsCutOffForSecondsLeavesTheDownloadToTheMajority(long seed) {
+        SimGroup group = establishedGroup(seed, 3);
+        group.simulation().partition(List.of(0), List.of(1, 2));
+        group.want(1, KEY);
+        group.simulation().runFor(Duration.ofSeconds(5));
+        group.want(0, KEY);
+        group.simulation().runFor(Duration.ofSeconds(2));
+        group.simulation().healAll();
+
+        getIt(group, List.of(0, 1), Duration.ofSeconds(30));
+        assertFetchCount(group, 1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void twoMembersThatStayApartAreBothServed(long seed) {
+        SimGroup group = establishedGroup(seed, 2);
+        group.simulation().partition(List.of(0), List.of(1));
+        group.simulation().runFor(Duration.ofSeconds(4));
+        group.want(0, KEY);
+        group.want(1, KEY);
+
+        getIt(group, List.of(0, 1), Duration.ofSeconds(11));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, true", "0, false", "1, true", "1, false"})
+    void theSurvivorOfTwoMembersDoesNotWaitForTheOther(int stopped, boolean crashes) {
+        SimGroup group = establishedGroup(1, 2);
+        if (crashes) {
+            group.crash(stopped);
+        } else {
+            // Unlike SimGroup.leave, this keeps the member in the cluster's list.
+            group.simulation().command(stopped, new Input.LeaveRequested());
+        }
+        group.want(1 - stopped, KEY);
+
+        getIt(group, List.of(1 - stopped), Duration.ofSeconds(3));
     }
 
     @ParameterizedTest

@@ -299,6 +299,11 @@ public final class Attachment implements TreeProtocol {
                         .flatMap(known -> known.member().site());
     }
 
+    /** Members of the subtree that have lost their path to this node and are within their grace period. */
+    public int missingCount() {
+        return parts.roster.missingCount();
+    }
+
     /** Members of the subtree, this node not counted. */
     public int subtreeSize() {
         return parts.roster.size();

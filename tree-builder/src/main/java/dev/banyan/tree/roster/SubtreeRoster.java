@@ -150,6 +150,19 @@ public abstract class SubtreeRoster<C extends RosterRecord<C>> {
         return !missing.isEmpty();
     }
 
+    /** Counts the missing members and those below them, in time proportional to the result. */
+    public int missingCount() {
+        LinkedHashSet<NodeId> counted = new LinkedHashSet<>();
+        Deque<NodeId> open = new ArrayDeque<>(missing.keySet());
+        while (!open.isEmpty()) {
+            NodeId node = open.remove();
+            if (counted.add(node)) {
+                open.addAll(childrenOf(node));
+            }
+        }
+        return counted.size();
+    }
+
     /** The missing; those below them are missing with them. */
     protected Collection<NodeId> missing() {
         return missing.keySet();

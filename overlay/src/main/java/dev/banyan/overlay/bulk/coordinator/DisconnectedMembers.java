@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 
 /**
@@ -54,6 +55,11 @@ final class DisconnectedMembers {
 
     boolean isEmpty() {
         return untilNanos.isEmpty() && missed.isEmpty();
+    }
+
+    /** Counts the disconnected members that are in the roster, which excludes those of an earlier root. */
+    int countAmong(Set<NodeId> roster) {
+        return (int) untilNanos.keySet().stream().filter(roster::contains).count();
     }
 
     void clear() {

@@ -21,14 +21,13 @@ import org.jspecify.annotations.Nullable;
  * forwards only the first claim for a key, so that the root is not flooded.
  *
  * <p>An incomplete download that reports no progress for {@link #STALL} loses its lease. The next claimant gets it and resumes from its own
- * partial copy. A member that has lost its parent decides for its subtree. It waits briefly first, as does a new root, so that running
- * downloads can report again.
+ * partial copy. A member that has lost its parent decides for its subtree, when {@link LeaseAuthority} permits it.
  *
  * <p>The lease of a {@link Bundle} covers its parts. It is granted only if no member has, claims or downloads any of them. While it lasts, claims
  * for a part wait.
  *
  * <p>On busy machines the tree can fall apart for seconds and block progress reports. A second download would end the first and add to the
- * load. A member therefore waits longer while most of the group is outside its tree, and a root waits longer while its tree is being repaired.
+ * load. A root therefore waits longer while its tree is being repaired.
  * A node that is short of CPU time waits longer too, because the reports may be in its own queues.
  */
 final class FetchLeases {
@@ -42,8 +41,6 @@ final class FetchLeases {
 
     /** How often claims, and news of a fetch, are repeated. */
     private static final Duration REPEAT = Duration.ofMillis(250);
-    /** How long a member must have been without a parent before it decides: most find another one sooner. */
-    private static final Duration WITHOUT_PARENT = Duration.ofSeconds(2);
     /**
      * How long a member gets nothing of content that another one has whole before it may fetch it too. Narrow links leave members without
      * bytes for seconds, and another fetch takes everybody's links away.
@@ -112,8 +109,7 @@ final class FetchLeases {
     private final Planning planning;
     private final MemberTracker roster;
     private final Consumer<CoordinatorEffect> effects;
-    /** How long a member without a parent waits for a way back, if most of the group is not below it. */
-    private final long cutOffNanos;
+    private final LeaseAuthority authority;
 
     private final TreeMap<String, Want> wants = new TreeMap<>();
     private final TreeMap<String, Claim> leases = new TreeMap<>();
@@ -123,8 +119,6 @@ final class FetchLeases {
 
     /** When expired entries were last removed from {@link #fetches}. */
     private long sweptNanos = NEVER_YET;
-    /** Since when this node has no parent; never while it has one. */
-    private long topSinceNanos = TreeProtocol.NEVER;
 
     FetchLeases(
             Neighbourhood neighbourhood,
@@ -141,7 +135,7 @@ final class FetchLeases {
         this.roster = roster;
         this.effects = effects;
         this.cacheLookup = new CacheLookup(neighbourhood, effects);
-        this.cutOffNanos = settings.lostPatience().toNanos();
+        this.authority = new LeaseAuthority(neighbourhood, roster, settings.lostPatience());
     }
 
     // ---- what this node wants
@@ -198,11 +192,7 @@ final class FetchLeases {
     }
 
     void update(long nowNanos) {
-        if (neighbourhood.hasParent()) {
-            topSinceNanos = TreeProtocol.NEVER;
-        } else if (topSinceNanos == TreeProtocol.NEVER) {
-            topSinceNanos = nowNanos;
-        }
+        authority.update(nowNanos);
         cacheLookup.update(nowNanos).forEach(result -> lookupEnded(result, nowNanos));
         wants.forEach((key, want) -> update(key, want, nowNanos));
         leases.values().removeIf(claim -> isStale(claim, nowNanos));
@@ -298,14 +288,14 @@ final class FetchLeases {
         leases.put(claim.key(), new Claim(claim, via, since, nowNanos));
         if (neighbourhood.hasParent()) {
             neighbourhood.tellParent(claim);
-        } else if (mayDecide(nowNanos - topSinceNanos)) {
+        } else if (mayDecide(claim.key(), since, nowNanos)) {
             decide(claim, nowNanos - since, nowNanos);
         }
     }
 
-    /** @param topNanos how long this node has had no parent */
-    private boolean mayDecide(long topNanos) {
-        return topNanos >= WITHOUT_PARENT.toNanos() && (topNanos >= cutOffNanos || roster.hasHalfOfGroup());
+    private boolean mayDecide(String key, long claimedSinceNanos, long nowNanos) {
+        boolean isNewContent = !fetches.containsKey(key) && !transfers.mayHaveBeenOffered(key);
+        return authority.mayDecide(isNewContent, claimedSinceNanos, nowNanos);
     }
 
     /** Whether a wait is over that usually takes that long, and longer while the tree is being repaired or this node is starved. */
@@ -348,7 +338,9 @@ final class FetchLeases {
             return;
         }
         roster.holders.forget(key);
-        cacheLookup.begin(key, roster.siteOf(claim.member()), transfers.mayHaveBeenOffered(key), nowNanos);
+        // A claim may have waited for two trees to merge, and the offers of the other tree arrive after its members.
+        boolean expectsKeeper = transfers.mayHaveBeenOffered(key) || claimedNanos >= REPEAT.toNanos();
+        cacheLookup.begin(key, roster.siteOf(claim.member()), expectsKeeper, nowNanos);
     }
 
     /** Whether the claimant can expect the content without a new lease. */
@@ -415,6 +407,10 @@ final class FetchLeases {
         Optional<NodeId> keeper = result.keeper();
 
         if (claim != null && !isSupplied(claim.message(), nowNanos - claim.sinceNanos(), nowNanos)) {
+            if (keeper.isEmpty() && !mayDecide(key, claim.sinceNanos(), nowNanos)) {
+                // The tree split during the lookup. The repeated claim starts another one.
+                return;
+            }
             if (keeper.isEmpty() && Bundle.isKey(key)) {
                 decideBundle(claim.message(), result.lacksAllParts(), nowNanos);
                 return;

@@ -11,6 +11,9 @@ public interface GroupView {
     /** The child in whose subtree a member is; empty if it is not below this node. */
     Optional<NodeId> childTowards(NodeId member);
 
+    /** The number of members below this node that have lost their path to it, but are not reported as detached yet. */
+    int missingCount();
+
     /** A member's site, also if it runs a version that has labels but no sites; empty if it is unknown. */
     Optional<Site> siteOf(NodeId member);
 

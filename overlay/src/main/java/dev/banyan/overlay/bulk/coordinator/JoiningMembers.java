@@ -31,6 +31,9 @@ final class JoiningMembers {
     /** The first member found missing, so that most looks end there. */
     private @Nullable NodeId missing;
 
+    /** Breaks a tie, so that the survivor of two members does not wait for the other. */
+    private @Nullable NodeId lastExited;
+
     private boolean heldBack;
 
     JoiningMembers(Duration patience) {
@@ -81,9 +84,26 @@ final class JoiningMembers {
         return awaited;
     }
 
-    /** @param arrived members in the tree of this root */
-    boolean haveHalfCome(Set<NodeId> arrived) {
-        return 2 * group.stream().filter(arrived::contains).count() >= group.size();
+    /** Records that a member has left or that its process has exited. The group may list it for another minute. */
+    void exited(NodeId member) {
+        lastExited = member;
+    }
+
+    /** Reverts {@link #exited}, because a reset connection looks like an exit. */
+    void connected(NodeId member) {
+        if (member.equals(lastExited)) {
+            lastExited = null;
+        }
+    }
+
+    /** Returns whether the root's tree outnumbers the other members, except earlier incarnations of the root. */
+    boolean isMajority(NodeId root, Set<NodeId> arrived) {
+        long inside = group.stream().filter(arrived::contains).count();
+        long outside = group.stream()
+                .filter(member -> !arrived.contains(member) && !member.equals(lastExited))
+                .filter(member -> !member.name().equals(root.name()))
+                .count();
+        return outside == 0 || inside > outside;
     }
 
     private boolean isAnyMissing(Set<NodeId> arrived) {

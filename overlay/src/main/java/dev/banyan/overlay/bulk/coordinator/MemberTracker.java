@@ -165,10 +165,30 @@ final class MemberTracker {
         return all != null && whole && !all.containsKey(member);
     }
 
-    /** Whether this node is a root, and half or more of those that the membership service names are in its tree. */
-    boolean hasHalfOfGroup() {
+    /** Whether this node is a root, and most of the members that the membership service lists have attached to its tree. */
+    boolean hasMajorityAttached() {
         NavigableMap<NodeId, RosterMember> all = members;
-        return all != null && arrivals.haveHalfCome(all.keySet());
+        return all != null && arrivals.isMajority(here.id(), all.keySet());
+    }
+
+    /** The number of members in the roster, including this node; 0 if it is not the root. */
+    int size() {
+        return members == null ? 0 : members.size();
+    }
+
+    /** The number of members in the roster that have lost their path to this root, but may still be running. */
+    int disconnectedCount() {
+        return members == null ? 0 : view.missingCount() + lost.countAmong(members.keySet());
+    }
+
+    /** Records that a member has left or that its process has exited. */
+    void exited(NodeId member) {
+        arrivals.exited(member);
+    }
+
+    /** Records that a tree link to the member has opened. */
+    void connected(NodeId member) {
+        arrivals.connected(member);
     }
 
     /** When the tree of this root was last being repaired: now while a member has lost its way; {@link Long#MIN_VALUE} if it never was. */
@@ -257,6 +277,9 @@ final class MemberTracker {
             return;
         }
         work.forEach(detached, member -> {
+            if (member.departure() != TreeEvent.Departure.LOST) {
+                exited(member.member());
+            }
             switch (member.departure()) {
                 case LOST -> lost.lost(member.member(), nowNanos);
                 case GONE -> strike(member.member(), new MemberState.Gone(), all);

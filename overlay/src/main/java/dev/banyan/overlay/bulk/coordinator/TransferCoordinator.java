@@ -91,6 +91,7 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> neighbourUp(long nowNanos, NodeId peer, LinkRole role) {
         lose(peer);
         neighbourhood.add(peer, role);
+        roster.connected(peer);
         for (TransferRecord transfer : transfers.all()) {
             transfer.announce(peer);
             planning.tell(transfer, peer);
@@ -108,6 +109,11 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> neighbourDown(long nowNanos, NodeId peer) {
         lose(peer);
         return update(nowNanos);
+    }
+
+    /** Records that a neighbour is leaving the group or that its process has exited. */
+    public void neighbourExited(NodeId peer) {
+        roster.exited(peer);
     }
 
     private void lose(NodeId peer) {

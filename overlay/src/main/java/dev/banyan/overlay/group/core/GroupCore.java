@@ -219,6 +219,11 @@ public final class GroupCore {
         }
 
         @Override
+        public int missingCount() {
+            return attachment.missingCount();
+        }
+
+        @Override
         public Optional<NodeId> childTowards(NodeId member) {
             return attachment.childTowards(member);
         }
@@ -328,6 +333,9 @@ public final class GroupCore {
     /** A message for the place in the tree came over the control channel. */
     public void mail(long now, NodeId from, TreeMessage message) {
         begin(now);
+        if (message instanceof AttachMessage.Abdicated || message instanceof AttachMessage.Leaving) {
+            directory.neighbourExited(from);
+        }
         tellTree(new Input.Received(from, message));
         finish();
     }
@@ -389,6 +397,9 @@ public final class GroupCore {
             pacing.olderLinksChanged(nowNanos, -1);
         }
         if (link.open) {
+            if (processGone) {
+                directory.neighbourExited(link.peer);
+            }
             carryOut(directory.neighbourDown(nowNanos, link.peer));
             tellStreams((core, at) -> core.linkClosed(at, link.number, processGone));
             tellState(core -> core.linkClosed(nowNanos, link.number));

@@ -196,6 +196,42 @@ class FetchLeasesTest extends OneDirectory {
     }
 
     @Test
+    void aLookupThatEndsBecauseTheRootIsCutOffGrantsNoLease() {
+        becomeRoot();
+        told(directory.want(nowNanos, KEY, true)).told(directory.lookedUp(nowNanos, KEY, false));
+
+        neighbourDown(X).neighbourDown(CHILD);
+
+        assertThat(effects(CoordinatorEffect.FetchOrigin.class)).isEmpty();
+    }
+
+    @Test
+    void aRootThatHasLostHalfOfTheGroupWaitsOnlyForContentThatTheOtherHalfMayHave() {
+        neighbourUp(CHILD, LinkRole.CHILD)
+                .group(SELF, CHILD)
+                .membersAttached(members(CHILD))
+                .after(10_000);
+        from(CHILD, new FetchProgressed(KEY, CHILD, 1, true)).neighbourDown(CHILD);
+
+        assertThat(told(directory.want(nowNanos, KEY, true)).effects(CoordinatorEffect.LookInStore.class))
+                .isEmpty();
+        assertThat(told(directory.want(nowNanos, "new", true)).effects(CoordinatorEffect.LookInStore.class))
+                .hasSize(1);
+    }
+
+    @Test
+    void aMinorityThatWasStarvedWaitsTwiceAsLong() {
+        directory.starved(true);
+        group(SELF, PARENT).membersAttached(members()).told(directory.want(nowNanos, KEY, true));
+        directory.starved(false);
+
+        assertThat(after(LOST_PATIENCE.toMillis()).effects(CoordinatorEffect.LookInStore.class))
+                .isEmpty();
+        assertThat(after(LOST_PATIENCE.toMillis()).effects(CoordinatorEffect.LookInStore.class))
+                .hasSize(1);
+    }
+
+    @Test
     void aRelayRespondsAfterItsSubtree() {
         neighbours().from(PARENT, new ContentSought(KEY, Optional.of(7L)));
         assertThat(told(directory.lookedUp(nowNanos, KEY, false)).sentTo(PARENT))

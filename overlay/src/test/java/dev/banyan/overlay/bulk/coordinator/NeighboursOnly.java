@@ -12,6 +12,11 @@ public final class NeighboursOnly implements GroupView {
     Presence presence = Presence.JOINING;
 
     @Override
+    public int missingCount() {
+        return 0;
+    }
+
+    @Override
     public Presence presenceOf(NodeId member) {
         return presence;
     }
