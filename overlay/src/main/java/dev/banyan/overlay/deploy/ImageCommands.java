@@ -51,8 +51,18 @@ public final class ImageCommands {
      */
     public record Options(String selector, OptionalInt keep, boolean pin, int maxFailures) {}
 
-    /** A recorded push, the images that have expired with it, and those to which its tags pointed before. */
-    public record Result(List<PushedImage> added, List<PushedImage> expired, List<PushedImage> previous) {}
+    /**
+     * A recorded push.
+     *
+     * @param expired the images that have expired with it
+     * @param previous the images to which its tags pointed before
+     * @param repeated the earlier images that it repeats
+     */
+    public record Result(
+            List<PushedImage> added,
+            List<PushedImage> expired,
+            List<PushedImage> previous,
+            List<PushedImage> repeated) {}
 
     private final DeployContext context;
     private final ImageSurveys surveys;
@@ -133,7 +143,7 @@ public final class ImageCommands {
                         context.host().group(),
                         added,
                         Stream.concat(expired.stream(), repeated.stream()).toList());
-        return new Result(added, expired, catalog.newestWithTagsOf(added));
+        return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
     private Content store(Source image) {

@@ -44,19 +44,21 @@ public final class NodeImages implements ImageBackend {
             result.previous()
                     .forEach(previous -> result.added().stream()
                             .filter(image -> image.overrides(previous))
-                            .forEach(image -> comparison(previous, image).ifPresent(notes::add)));
+                            .forEach(image -> comparison(previous, image, result.repeated())
+                                    .ifPresent(notes::add)));
             return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
         });
     }
 
-    /** Returns a note if a push widens its tag to all members, or changes nothing. */
-    private static Optional<String> comparison(PushedImage previous, PushedImage pushed) {
+    /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */
+    private static Optional<String> comparison(PushedImage previous, PushedImage pushed, List<PushedImage> repeated) {
         String name = pushed.name();
         if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {
             return Optional.of(name + " now targets all members; its last push had --where " + previous.selector());
         }
-        return pushed.repeats(previous)
-                ? Optional.of(name + " is unchanged; any savings shown include its earlier push")
+        String change = pushed.repeats(previous) ? " is unchanged" : " returns to an image that was pushed before";
+        return repeated.stream().anyMatch(pushed::repeats)
+                ? Optional.of(name + change + "; any savings shown include its earlier push")
                 : Optional.empty();
     }
 
@@ -123,7 +125,7 @@ public final class NodeImages implements ImageBackend {
                         image.content().streamBytes(),
                         image.selector(),
                         image.pinned(),
-                        catalog.isReplaced(image),
+                        catalog.isSuperseded(image),
                         HexFormat.of().toHexDigits(image.push().id()),
                         image.push().author(),
                         image.push().millis()))

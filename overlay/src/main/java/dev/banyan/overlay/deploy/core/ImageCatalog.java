@@ -55,6 +55,14 @@ public final class ImageCatalog {
         return of(image.repository()).stream().anyMatch(other -> other.replaces(image));
     }
 
+    /** Like {@link #isReplaced}, but also true after a later push of the tag to all members. Does not affect expiry. */
+    public boolean isSuperseded(PushedImage image) {
+        return isReplaced(image)
+                || of(image.repository()).stream()
+                        .anyMatch(other ->
+                                other.overrides(image) && other.selector().isEmpty());
+    }
+
     /** The time with which a push follows all known ones, even if this node's clock is behind. */
     public long nextMillis(long nowMillis) {
         return all().stream().mapToLong(image -> image.push().millis() + 1).reduce(nowMillis, Math::max);

@@ -87,7 +87,8 @@ public final class ImageCommand {
         if (json) {
             console.printJson(report);
         } else {
-            report.images().forEach(one -> console.note("banyan: status of " + ImageText.name(one)));
+            report.images()
+                    .forEach(one -> console.note("banyan: status of " + ImageText.name(one) + ImageText.scope(one)));
             ImageText.members(report.members()).forEach(console::print);
         }
         Set<String> states = report.members().stream()

@@ -22,6 +22,13 @@ final class ImageText {
         return image.repository() + (image.replaced() ? "" : ":" + image.tag()) + "@" + image.digest();
     }
 
+    /** A clause that names the selector of the push; empty if it targets all members. */
+    static String scope(ImageLine image) {
+        return image.selector().isEmpty()
+                ? ""
+                : " where " + image.selector() + "; other members may serve an earlier push";
+    }
+
     static List<String> table(List<ImageLine> images, int width) {
         Table table = new Table()
                 .name("REPOSITORY")

@@ -290,15 +290,19 @@ class ImagePushTest {
         assertThat(push("issuer", "twice:1", "2").succeeds().err()).doesNotContain("unchanged");
         assertThat(push("issuer", "twice:1", "1").succeeds().err())
                 .as("a reverted tag")
+                .contains("twice:1 returns to an image that was pushed before")
                 .doesNotContain("unchanged");
     }
 
     @Test
     void reportsThatAForgottenSelectorWidensATag() throws Exception {
         push("issuer", "wide:1", "1", "--where", "role=web").succeeds();
+        assertThat(nodes.at("issuer", "image", "status", "wide:1").succeeds().err())
+                .contains("where role=web");
         assertThat(push("issuer", "wide:1", "1").succeeds().err())
                 .contains("wide:1 now targets all members", "--where role=web")
                 .doesNotContain("unchanged");
+        assertThat(nodes.at("issuer", "image", "list", "wide").succeeds().out()).containsOnlyOnce("(was 1)");
     }
 
     @Test
