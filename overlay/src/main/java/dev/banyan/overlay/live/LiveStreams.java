@@ -32,6 +32,9 @@ public interface LiveStreams {
     /** What the streams of this node take; fails if the node has stopped. */
     CompletionStage<LiveUse> use();
 
+    /** Whether members are cut off from the tree, so that acknowledgements omit them; fails if the node has stopped. */
+    CompletionStage<Boolean> isPartitioned();
+
     /** The topics that this node knows, by name; fails if the node has stopped. */
     CompletionStage<List<TopicUse>> topics();
 }

@@ -398,6 +398,11 @@ public final class GroupMember implements Group {
         return addressees.named(recipients);
     }
 
+    /** See {@link Topics#isPartitioned}. */
+    public CompletionStage<Boolean> isPartitioned() {
+        return Callbacks.handOver(topics.isPartitioned());
+    }
+
     /** The topics that this node knows, by name. */
     public CompletionStage<List<TopicUse>> topics() {
         return Callbacks.handOver(topics.known());

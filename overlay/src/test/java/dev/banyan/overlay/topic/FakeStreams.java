@@ -68,6 +68,11 @@ final class FakeStreams implements LiveStreams {
     }
 
     @Override
+    public CompletionStage<Boolean> isPartitioned() {
+        return CompletableFuture.completedFuture(false);
+    }
+
+    @Override
     public CompletionStage<List<TopicUse>> topics() {
         return CompletableFuture.completedFuture(List.of());
     }

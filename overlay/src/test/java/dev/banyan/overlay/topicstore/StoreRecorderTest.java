@@ -57,6 +57,11 @@ class StoreRecorderTest {
         }
 
         @Override
+        public CompletionStage<Boolean> isPartitioned() {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public CompletionStage<List<TopicUse>> topics() {
             throw new UnsupportedOperationException();
         }

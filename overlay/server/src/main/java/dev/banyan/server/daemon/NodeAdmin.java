@@ -559,6 +559,11 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
+    public CompletionStage<Boolean> isPartitioned() {
+        return group.isPartitioned();
+    }
+
+    @Override
     public int messageBytesMax() {
         return node.settings().group().topic().messageBytesMax();
     }

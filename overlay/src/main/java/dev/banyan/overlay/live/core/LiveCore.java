@@ -373,6 +373,11 @@ public final class LiveCore {
                 counters.upstreamChanges);
     }
 
+    /** Whether this node has no path to the root, or the root still expects a disconnected member to return. */
+    public boolean isPartitioned() {
+        return state.partial;
+    }
+
     /** What it has to do now. */
     public LiveUse use() {
         return new LiveUse(

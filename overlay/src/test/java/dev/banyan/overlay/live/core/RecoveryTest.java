@@ -100,6 +100,21 @@ class RecoveryTest extends OneNode {
                 .hasSize(1);
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEvictedMemberCountsAsAPartitionUnlessItsProcessHasExited(boolean exited) {
+        core.rootChanged(++now, true);
+        opensAChild(LINK, FAR);
+        reports(LINK, under(ME, FAR, 1));
+        assertThat(core.isPartitioned()).isFalse();
+
+        core.linkClosed(++now, LINK, exited);
+        now += 30 * SECOND;
+        core.tick(now);
+
+        assertThat(core.isPartitioned()).isEqualTo(!exited);
+    }
+
     /** As root, this node gives up on a member that was cut off, and then joins another tree. */
     private RecoveryMessage.Absent stepsDownAfterALoss(boolean restarts) {
         core.rootChanged(++now, true);

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param departed members that were dropped meanwhile, and may lack messages
  * @param rootChanged whether the root changed, so that {@code departed} may be incomplete
  * @param copies with STORED, the number of nodes that have at least stored them
- * @param warning with ALL, set if nobody received a message or a member departed
+ * @param warning with ALL, set if nobody received a message, a member departed, or members are unreachable
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PostReceipt(
@@ -31,7 +31,7 @@ public record PostReceipt(
         @Nullable String warning) {
 
     /** Combines one or more receipts, in the order of their messages. */
-    public static PostReceipt of(List<Receipt> receipts, int copies) {
+    public static PostReceipt of(List<Receipt> receipts, int copies, boolean partitioned) {
         List<PublishReport.OfMessage> each = receipts.stream()
                 .map(receipt -> PublishReport.OfMessage.of(receipt, copies))
                 .toList();
@@ -39,9 +39,6 @@ public record PostReceipt(
         int members = receipts.stream().mapToInt(Receipt::members).min().orElseThrow();
         List<PublishReport.Departed> departed =
                 each.stream().flatMap(one -> one.departed().stream()).distinct().toList();
-        String warning = members == 0
-                ? "no subscriber has confirmed the delivery"
-                : departed.isEmpty() ? null : "the departed members have not confirmed the delivery";
         return new PostReceipt(
                 receipts.get(0).publisher().toString(),
                 each.size(),
@@ -51,6 +48,16 @@ public record PostReceipt(
                 departed,
                 receipts.stream().anyMatch(Receipt::rootChanged),
                 last.copies(),
-                last.ack().equals(Ack.ALL.name()) ? warning : null);
+                last.ack().equals(Ack.ALL.name()) ? warning(members, departed, partitioned) : null);
+    }
+
+    private static @Nullable String warning(int members, List<PublishReport.Departed> departed, boolean partitioned) {
+        if (members == 0) {
+            return "no subscriber has confirmed the delivery";
+        }
+        if (!departed.isEmpty()) {
+            return "the departed members have not confirmed the delivery";
+        }
+        return partitioned ? PublishReport.PARTITIONED : null;
     }
 }

@@ -6,17 +6,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message to a publishing client. Exactly one field is set.
+ * A message to a publishing client. Exactly one of the first three fields is set.
  *
  * @param receipts the next acknowledgements, in order
  * @param published the total number of messages; ends the stream
  * @param error why publishing failed; ends the stream
+ * @param warning with {@code published}, set if the acknowledgements may omit subscribers
  */
 @JsonInclude(JsonInclude.Include.NON_NULL)
 public record PublishReport(
         @Nullable List<OfMessage> receipts,
         @Nullable Long published,
-        @Nullable String error) {
+        @Nullable String error,
+        @Nullable String warning) {
+    static final String PARTITIONED =
+            "some members are unreachable, and any subscribers on them have not confirmed the delivery";
+
     /**
      * The acknowledgement of one message.
      *
@@ -62,14 +67,15 @@ public record PublishReport(
 
     public static PublishReport receipts(List<Receipt> receipts, int copies) {
         return new PublishReport(
-                receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null);
+                receipts.stream().map(receipt -> OfMessage.of(receipt, copies)).toList(), null, null, null);
     }
 
-    public static PublishReport published(long messages) {
-        return new PublishReport(null, messages, null);
+    /** Returns the final report, with a warning if members are cut off from the tree. */
+    public static PublishReport published(long messages, boolean partitioned) {
+        return new PublishReport(null, messages, null, partitioned ? PARTITIONED : null);
     }
 
     public static PublishReport error(String message) {
-        return new PublishReport(null, null, message);
+        return new PublishReport(null, null, message, null);
     }
 }

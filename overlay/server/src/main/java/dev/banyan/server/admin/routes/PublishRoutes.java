@@ -107,8 +107,10 @@ final class PublishRoutes extends AllDirectives {
         if (messages.stream().mapToLong(PostedMessage::bytes).sum() > backend.messageBytesMax()) {
             throw tooLarge();
         }
-        Supplier<CompletionStage<HttpResponse>> publish = () ->
-                gateway.publishers.publish(access, target, messages).thenApply(outcome -> response(outcome, target));
+        Supplier<CompletionStage<HttpResponse>> publish = () -> gateway.publishers
+                .publish(access, target, messages)
+                .thenCompose(outcome ->
+                        isPartitioned(target).thenApply(partitioned -> response(outcome, target, partitioned)));
         String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
         if (key == null) {
             return publish.get();
@@ -129,7 +131,14 @@ final class PublishRoutes extends AllDirectives {
                 first -> first.addHeader(RawHeader.create("Idempotent-Replayed", "true")));
     }
 
-    private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target) {
+    /** False unless the client waits for all members. Never fails, because the messages are already published. */
+    private CompletionStage<Boolean> isPartitioned(PublishTarget target) {
+        return target.isConfirmed() && target.copies() == 0
+                ? backend.isPartitioned().exceptionally(stopped -> false)
+                : CompletableFuture.completedStage(false);
+    }
+
+    private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target, boolean partitioned) {
         return outcome.failure()
                 .map(failure -> Responses.json(
                         StatusCodes.GATEWAY_TIMEOUT,
@@ -138,7 +147,8 @@ final class PublishRoutes extends AllDirectives {
                                 String.valueOf(failure.getMessage()),
                                 "acknowledged",
                                 outcome.receipts().size()))))
-                .orElseGet(() -> Responses.json(StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies())));
+                .orElseGet(() -> Responses.json(
+                        StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies(), partitioned)));
     }
 
     private synchronized void admit(TopicAccess access, long bytes) {
@@ -180,7 +190,8 @@ final class PublishRoutes extends AllDirectives {
                         target.isConfirmed()
                                 ? reports(target.copies())
                                 : Flow.<Receipt>create().mapConcat(receipt -> List.of()))
-                .concatLazy(Source.lazySource(() -> Source.single(PublishReport.published(published.get()))))
+                .concatLazy(Source.lazyCompletionStage(() -> isPartitioned(target)
+                        .thenApply(partitioned -> PublishReport.published(published.get(), partitioned))))
                 .recover(OpenStreams.failed(PublishReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);

@@ -18,12 +18,12 @@ public final class TopicClient {
     }
 
     /**
-     * Publishes all messages, and returns their number.
+     * Publishes all messages, and returns the node's final report, which has their number.
      *
      * @param parameters those of the request; a node of an earlier release rejects any that it does not know
      * @param onAcknowledged unless {@code ack} is {@code sent}, called for each message in order, on another thread
      */
-    public long publish(
+    public PublishReport publish(
             String topic,
             Messages messages,
             Map<String, String> parameters,
@@ -33,7 +33,7 @@ public final class TopicClient {
                 connection, target, messages, json -> publishResult(json, onAcknowledged), "publishing failed");
     }
 
-    private static @Nullable Long publishResult(String json, Consumer<PublishReport.OfMessage> onAcknowledged)
+    private static @Nullable PublishReport publishResult(String json, Consumer<PublishReport.OfMessage> onAcknowledged)
             throws IOException {
         PublishReport report = Json.read(json, PublishReport.class);
         if (report.receipts() != null) {
@@ -42,7 +42,7 @@ public final class TopicClient {
         if (report.error() != null) {
             throw new IOException(report.error());
         }
-        return report.published();
+        return report.published() == null ? null : report;
     }
 
     /** Subscribes to a topic, with these parameters of the request. */

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -132,18 +133,26 @@ public final class PublishCommand implements Runnable {
         AdminClient client = node.client();
         // Prints the current matches. The node gets the selector itself, so that it follows later label changes.
         targets.members(console, client);
-        long published = client.topics()
+        PublishReport report = client.topics()
                 .publish(topic, path == null ? argumentOrStdin() : fileContent(path), parameters, this::show);
+        long published = Objects.requireNonNull(report.published());
         console.note("banyan: published " + published + (published == 1 ? " message" : " messages") + " on " + topic);
         warn(receivedByNobody.get(), "no subscriber has confirmed ");
-        warn(missedByDeparted.get(), "members that departed have not confirmed ");
+        warn(missedByDeparted.get(), "the members named above have not confirmed ");
+        String warning = report.warning();
+        if (warning != null && minMembers == null && missedByDeparted.get() == 0) {
+            warn(warning);
+        }
     }
 
     private void warn(long messages, String problem) {
         if (messages > 0) {
-            console.note("banyan: warning: " + problem + Format.count(messages, "message", "messages")
-                    + "; use --min-members N to make this an error");
+            warn(problem + Format.count(messages, "message", "messages"));
         }
+    }
+
+    private void warn(String problem) {
+        console.note("banyan: warning: " + problem + "; use --min-members N to make this an error");
     }
 
     private Map<String, String> parameters() {
