@@ -245,26 +245,30 @@ public final class NodeProcess {
      * @return the entry of its journal
      */
     JsonNode awaitMoveFrom(NodeProcess former, Instant since) {
-        return await(name + " has another parent than " + former.name)
+        // A timeout prints the polled journal, which shows whether the node moved earlier or not at all.
+        JsonNode journal = await(name + " has another parent than " + former.name + " since " + since)
                 .pollInterval(Duration.ofMillis(50))
                 .until(
-                        () -> journal("PARENT_CHANGED", since)
-                                .filter(entry -> entry.path("from").asText().equals(former.name))
-                                .filter(entry -> !entry.path("to").asText().equals(former.name))
-                                .findFirst(),
-                        Optional::isPresent)
-                .orElseThrow();
+                        () -> get("/v1/journal"),
+                        polled -> moveFrom(polled, former, since).isPresent());
+        return moveFrom(journal, former, since).orElseThrow();
+    }
+
+    private static Optional<JsonNode> moveFrom(JsonNode journal, NodeProcess former, Instant since) {
+        return entries(journal, "PARENT_CHANGED", since)
+                .filter(entry -> entry.path("from").asText().equals(former.name))
+                .filter(entry -> !entry.path("to").asText().equals(former.name))
+                .findFirst();
     }
 
     /** Whether its journal has an entry of that kind from that time or later. */
     boolean journalHas(String kind, Instant since) {
-        return journal(kind, since).findAny().isPresent();
+        return entries(get("/v1/journal"), kind, since).findAny().isPresent();
     }
 
-    private Stream<JsonNode> journal(String kind, Instant since) {
+    private static Stream<JsonNode> entries(JsonNode journal, String kind, Instant since) {
         Instant earliest = since.truncatedTo(ChronoUnit.MILLIS);
-        return get("/v1/journal")
-                .path("entries")
+        return journal.path("entries")
                 .valueStream()
                 .filter(entry -> entry.path("kind").asText().equals(kind))
                 .filter(entry -> !Instant.parse(entry.path("at").asText()).isBefore(earliest));

@@ -142,14 +142,12 @@ final class ProcessFleet implements AutoCloseable {
         return await("an interior node").until(() -> findInterior(seenFrom.get("/v1/tree")), Objects::nonNull);
     }
 
-    /** An interior node that has that part of a file. It is chosen once all receive the file, because until then they may change parents. */
+    /** An interior node that has that part of a file. It is chosen last, because nodes may change parents while they receive. */
     Interior interiorReceiving(NodeProcess source, Path file, double part) {
         for (NodeProcess node : without(source)) {
-            node.awaitTransfer("the start of " + file.getFileName(), file, transfer -> verifiedPart(transfer) > 0);
+            awaitPart(node, file, part);
         }
-        Interior interior = interior(source);
-        awaitPart(interior.node(), file, part);
-        return interior;
+        return interior(source);
     }
 
     private @Nullable Interior findInterior(JsonNode tree) {
