@@ -152,7 +152,12 @@ public final class PublishCommand implements Runnable {
     }
 
     private void warn(String problem) {
-        console.note("banyan: warning: " + problem + "; use --min-members N to make this an error");
+        String advice = allowsMinMembers() ? "; use --min-members N to make this an error" : "";
+        console.note("banyan: warning: " + problem + advice);
+    }
+
+    private boolean allowsMinMembers() {
+        return ack != Acknowledgement.stored && !targets.isGiven();
     }
 
     private Map<String, String> parameters() {
@@ -168,11 +173,7 @@ public final class PublishCommand implements Runnable {
         }
         if (minMembers != null) {
             require(minMembers > 0, "--min-members must be 1 or more, was " + minMembers);
-            require(
-                    ack != Acknowledgement.stored
-                            && targets.to().isEmpty()
-                            && targets.where().isEmpty(),
-                    "--min-members cannot be combined with --ack stored, --to or --where");
+            require(allowsMinMembers(), "--min-members cannot be combined with --ack stored, --to or --where");
             parameters.put("minMembers", minMembers.toString());
         }
         if (timeout != null) {

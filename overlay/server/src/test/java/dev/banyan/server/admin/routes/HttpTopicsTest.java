@@ -178,6 +178,14 @@ class HttpTopicsTest {
     }
 
     @Test
+    void aWarningSuggestsAMinimumOnlyIfTheOtherOptionsAllowOne() {
+        assertThat(node.run(ExitCode.OK, "publish t.unread m --ack all").err()).contains("--min-members");
+        assertThat(node.run(ExitCode.OK, "publish t.unread m --ack all --to a").err())
+                .contains("warning: no subscriber")
+                .doesNotContain("--min-members");
+    }
+
+    @Test
     void aMinimumWaitsForASubscriberWhichMayUseAPattern() throws Exception {
         var posted = postAsync(request("t.wait.eu/messages?minMembers=1"), "posted");
         assertThat(node.run(ExitCode.OK, "subscribe t.wait.* --pattern --count 1 --json")
