@@ -197,7 +197,9 @@ class MirrorServerTest {
 
     @Test
     void whoMayNotHaveABlobDoesNotGetItThoughItIsHere() throws Exception {
-        String path = "/v2/team/app/blobs/" + digest(BLOB);
+        byte[] blob = "a private layer".getBytes(StandardCharsets.UTF_8);
+        String path = "/v2/team/app/blobs/" + digest(blob);
+        give(path, blob, "application/octet-stream");
         assertThat(ask(own, "GET", path, "Authorization", "Bearer good").statusCode())
                 .isEqualTo(200);
         HttpResponse<String> refused = ask(own, "GET", path);
