@@ -66,8 +66,8 @@
     <!-- Flags that only newer JVMs know; set by the profile "newer-jvm". -->
     <banyan.jvm.args />
     <banyan.javac.concat>-XDstringConcat=inline</banyan.javac.concat>
-    <!-- Most test JVMs end before the optimizing compiler pays off. -->
-    <banyan.jvm.compiler>-XX:TieredStopAtLevel=1</banyan.jvm.compiler>
+    <!-- Most test JVMs end before the optimizing compiler pays off, and call most methods too rarely to compile them at all. -->
+    <banyan.jvm.compiler>-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4 -XX:ReservedCodeCacheSize=160m</banyan.jvm.compiler>
     <!-- Only the profile "lint" checks the format. -->
     <banyan.format.phase>none</banyan.format.phase>
     <!-- Only the profile "distribution" builds Javadoc and the packages. -->
@@ -444,14 +444,19 @@
                 <pattern>com.fasterxml.jackson.module.scala</pattern>
                 <shadedPattern>banyan.shaded.com.fasterxml.jackson.module.scala</shadedPattern>
               </relocation>
+              <!-- These loggers print credentials, so they keep the names under which configurations disable them.
+                   The first matching relocation applies. "excludes" would match globs against every name, which is slow. -->
+              <relocation>
+                <pattern>org.apache.hc.client5.http.headers</pattern>
+                <shadedPattern>org.apache.hc.client5.http.headers</shadedPattern>
+              </relocation>
+              <relocation>
+                <pattern>org.apache.hc.client5.http.wire</pattern>
+                <shadedPattern>org.apache.hc.client5.http.wire</shadedPattern>
+              </relocation>
               <relocation>
                 <pattern>org.apache.hc</pattern>
                 <shadedPattern>banyan.shaded.org.apache.hc</shadedPattern>
-                <!-- These loggers print credentials, so the configuration that disables them must still apply. -->
-                <excludes>
-                  <exclude>org.apache.hc.client5.http.headers</exclude>
-                  <exclude>org.apache.hc.client5.http.wire</exclude>
-                </excludes>
               </relocation>
               <relocation>
                 <pattern>org.publicsuffix</pattern>
