@@ -25,7 +25,8 @@ record GroupAddressees(
         Set<String> known = new HashSet<>(members.get());
         for (String name : namesAndLabels) {
             if (name.indexOf('=') < 0 && !known.contains(name)) {
-                throw new OverlayException("no member is named " + name + "; 'banyan members' lists the members");
+                throw new OverlayException("no member is named " + name
+                        + "; 'banyan members' lists the members, and 'banyan tree' also the unreachable ones");
             }
         }
         return labels.named(namesAndLabels);

@@ -53,7 +53,7 @@ public final class LineStream {
         } catch (IOException e) {
             throw new CommandFailedException(
                     name + " was interrupted: " + e.getMessage()
-                            + "; the node may have stopped, or the output was not read for too long",
+                            + "; the node may have stopped or rejoined its cluster, or the output was not read for too long",
                     e);
         }
     }

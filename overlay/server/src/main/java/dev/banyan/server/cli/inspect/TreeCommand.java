@@ -65,7 +65,8 @@ public final class TreeCommand implements Runnable {
             throw new CommandFailedException(
                     report.silent().contains(member)
                             ? member + " did not respond; it may be down or detached from the tree"
-                            : "no member is named " + member + "; 'banyan members' lists the members");
+                            : "no member is named " + member
+                                    + "; 'banyan members' lists the members, and 'banyan tree' also the unreachable ones");
         }
         if (json) {
             console.printJson(member == null && depth == null ? report : filtered(report));
