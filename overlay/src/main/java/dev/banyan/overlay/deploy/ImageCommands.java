@@ -194,7 +194,7 @@ public final class ImageCommands {
         }
         CompletableFuture<List<PushedImage>> checked = CompletableFuture.completedFuture(images);
         for (ImageSurveys.Probe probe : images.stream()
-                .map(image -> new ImageSurveys.Probe(image.push().author(), image.selector(), 0, 0))
+                .map(image -> ImageSurveys.Probe.ofAcceptance(image.push().author(), image.selector()))
                 .distinct()
                 .toList()) {
             checked = checked.thenCompose(earlier -> surveys.ask(probe)).thenApply(replies -> {
@@ -211,10 +211,11 @@ public final class ImageCommands {
         return checked;
     }
 
-    /** Asks the targets of a push for their states. */
-    public CompletableFuture<SortedMap<String, ImageState>> states(List<PushedImage> ofOnePush) {
+    /** Asks the targets of a push for their states. With {@code byDigest}, a tag that has moved is no failure. */
+    public CompletableFuture<SortedMap<String, ImageState>> states(List<PushedImage> ofOnePush, boolean byDigest) {
         PushedImage.Push push = ofOnePush.get(0).push();
-        return surveys.ask(new ImageSurveys.Probe(push.author(), push.selector(), push.id(), ofOnePush.size()))
+        return surveys.ask(
+                        new ImageSurveys.Probe(push.author(), push.selector(), push.id(), ofOnePush.size(), byDigest))
                 .thenApply(replies -> {
                     SortedMap<String, ImageState> states = new TreeMap<>();
                     replies.forEach((member, reply) -> states.put(member, reply.state()));
@@ -260,7 +261,7 @@ public final class ImageCommands {
 
     private CompletableFuture<SortedMap<String, ImageSurveys.Reply>> awaitNone(
             String selector, Predicate<ImageSurveys.Reply> isPending, String failure, int round) {
-        return surveys.ask(new ImageSurveys.Probe(context.self(), selector, 0, 0))
+        return surveys.ask(ImageSurveys.Probe.ofAcceptance(context.self(), selector))
                 .thenCompose(replies -> {
                     List<String> pending = members(replies, isPending);
                     if (pending.isEmpty()) {

@@ -139,7 +139,7 @@ final class ImageFollowers {
         return images.size() < probe.tagCount()
                 ? ImageState.of(ImageState.Kind.BEHIND)
                 : images.stream()
-                        .map(this::state)
+                        .map(image -> probe.byDigest() ? contentState(image) : tagState(image))
                         .max(Comparator.comparing(ImageState::kind))
                         .orElseGet(() -> ImageState.of(ImageState.Kind.READY));
     }
@@ -159,7 +159,7 @@ final class ImageFollowers {
                 : Optional.of("banyan.deploy.from does not name " + author + " there; add it");
     }
 
-    private ImageState state(PushedImage image) {
+    private ImageState tagState(PushedImage image) {
         return selected(image.repository()).stream()
                 .filter(other -> other.tag().equals(image.tag()))
                 .findFirst()
@@ -168,7 +168,12 @@ final class ImageFollowers {
                         ImageState.Kind.FAILED,
                         "a later push from " + newest.push().author() + " has moved " + image.name() + " to "
                                 + newest.digest()))
-                .or(() -> of(image.repository()).map(follower -> follower.state(image)))
+                .orElseGet(() -> contentState(image));
+    }
+
+    private ImageState contentState(PushedImage image) {
+        return of(image.repository())
+                .map(follower -> follower.state(image))
                 .orElseGet(() -> ImageState.of(ImageState.Kind.FETCHING));
     }
 

@@ -12,7 +12,7 @@ public record ImageState(Kind kind, String detail) {
     public enum Kind {
         /** Is no target. */
         OTHER,
-        /** Serves the image under its tag. */
+        /** Serves the image under its tag, or by digest if the query asks only for that. */
         READY,
         FETCHING,
         /** Lacks the record. */

@@ -15,8 +15,17 @@ import java.util.function.Function;
 
 /** Asks all members about a push, and responds for this one. The queries are not signed, so they change nothing. Thread-safe; no method blocks. */
 final class ImageSurveys {
-    /** @param tagCount the tags of the push; 0 to ask only whether the members would accept one */
-    record Probe(String author, String selector, long push, long tagCount) {}
+    /**
+     * A query about one push.
+     *
+     * @param tagCount the tags of the push; 0 to ask only whether the members would accept one
+     * @param byDigest whether a member is ready even if a later push has moved the tags
+     */
+    record Probe(String author, String selector, long push, long tagCount, boolean byDigest) {
+        static Probe ofAcceptance(String author, String selector) {
+            return new Probe(author, selector, 0, 0, false);
+        }
+    }
 
     /** @param revision the author's {@link ImageRecords#revision} on the member */
     record Reply(ImageState state, long revision) {}
@@ -25,8 +34,9 @@ final class ImageSurveys {
             (out, probe) -> out.text(probe.author())
                     .text(probe.selector())
                     .number(probe.push())
-                    .number(probe.tagCount()),
-            in -> new Probe(in.text(), LedgerCodec.selector(in), in.number(), in.number()));
+                    .number(probe.tagCount())
+                    .flag(probe.byDigest()),
+            in -> new Probe(in.text(), LedgerCodec.selector(in), in.number(), in.number(), in.hasMore() && in.flag()));
     private static final TopicCodec<Reply> REPLY = DeployMessages.codec(
             (out, reply) -> out.text(reply.state().kind().name())
                     .text(reply.state().detail())

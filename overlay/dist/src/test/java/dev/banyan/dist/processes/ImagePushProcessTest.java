@@ -153,6 +153,35 @@ class ImagePushProcessTest {
         }
     }
 
+    private String smallImage() throws IOException {
+        return Files.write(
+                        directory.resolve("shop.tar"),
+                        TestArchive.oci(List.of("shop:1"), new byte[500_000]).tar())
+                .toString();
+    }
+
+    @Test
+    @Tag("extended")
+    void aFailedMemberIsStillNamedAfterTheGroupHasForgottenIt() throws Exception {
+        try (ProcessFleet fleet = fleet()) {
+            startThree(fleet);
+            fleet.node("n4").start().awaitTreeOf(4);
+            NodeProcess pusher = fleet.node("n2");
+            String[] push = {"image", "push", smallImage(), "--where", "role=web"};
+            at(pusher, push).succeeds();
+            await().untilAsserted(() ->
+                    assertThat(at(pusher, "image", "status", "shop:1").out()).contains("2 ready: n3, n4"));
+
+            fleet.node("n4").kill();
+
+            String note = "unreachable and not counted: n4";
+            await().untilAsserted(() ->
+                    assertThat(at(pusher, "image", "status", "shop:1").err()).contains(note));
+            assertThat(at(pusher, push).succeeds().err()).contains(note);
+            assertThat(at(pusher, "tree").out()).containsPattern("unreachable since .*: n4");
+        }
+    }
+
     @Test
     @Tag("extended")
     @EnabledIfSystemProperty(
@@ -160,10 +189,7 @@ class ImagePushProcessTest {
             matches = ".+",
             disabledReason = "needs the builds of .ci/former-build")
     void aRootOfTheLatestReleaseIsNoTargetButRelaysThePush() throws Exception {
-        String image = Files.write(
-                        directory.resolve("shop.tar"),
-                        TestArchive.oci(List.of("shop:1"), new byte[500_000]).tar())
-                .toString();
+        String image = smallImage();
         try (ProcessFleet fleet = fleet()) {
             fleet.node("n1").install(RollingUpgradeTest.LATEST);
             startThree(fleet);

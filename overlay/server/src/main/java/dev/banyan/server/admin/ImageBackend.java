@@ -26,8 +26,8 @@ public interface ImageBackend {
     /** By repository, the newest first. */
     List<ImageLine> list();
 
-    /** Asks the members about the push with this ID. */
-    CompletionStage<PushReport> status(String push);
+    /** Asks the members about the push with this ID. With {@code byDigest}, a tag that has moved is no failure. */
+    CompletionStage<PushReport> status(String push, boolean byDigest);
 
     /** Removes a tag, a digest or all tags of a repository, and returns what was removed. */
     CompletionStage<List<ImageLine>> remove(String image, boolean allTags);

@@ -59,6 +59,11 @@ final class LostMembers {
         }
     }
 
+    /** Sorted. */
+    synchronized List<String> names() {
+        return lostSince.keySet().stream().sorted().toList();
+    }
+
     /** By name. */
     synchronized List<TreeReport.Lost> all() {
         return lostSince.entrySet().stream()

@@ -97,13 +97,19 @@ final class NodeAdmin implements AdminBackend {
     private final ImageBackend images;
     private final Supplier<ReloadReport> reload;
     private final SubmittedTransfers sent;
-    private final LostMembers lost = new LostMembers();
+    private final LostMembers lost;
     private final Readiness readiness;
     /** Converted once, because each conversion is retained until the node stops. */
     private final CompletableFuture<?> ended;
 
-    /** @param reload reloads the configuration; may block */
-    NodeAdmin(OverlayNode node, GroupMember group, ImageBackend images, Supplier<ReloadReport> reload) {
+    /**
+     * Starts to record failed members in {@code lost}.
+     *
+     * @param reload reloads the configuration; may block
+     */
+    NodeAdmin(
+            OverlayNode node, GroupMember group, ImageBackend images, LostMembers lost, Supplier<ReloadReport> reload) {
+        this.lost = lost;
         this.images = images;
         this.node = node;
         this.ended = node.ended().toCompletableFuture();

@@ -82,10 +82,12 @@ public final class StandaloneNode implements AutoCloseable {
         this.token = files.newToken();
         TopicTokens topicTokens = new TopicTokens(adminSettings.topicTokens());
         ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
+        LostMembers lost = new LostMembers();
         NodeImages images = new NodeImages(
                 group.deploymentService().startImages(server.mirror().port() > 0),
-                node.settings().stateDirectory().orElseThrow());
-        this.backend = new NodeAdmin(node, group, images, () -> {
+                node.settings().stateDirectory().orElseThrow(),
+                lost::names);
+        this.backend = new NodeAdmin(node, group, images, lost, () -> {
             ReloadReport report = reloader.reload();
             startIssuer(
                     () -> IssuerService.open(node.settings().stateDirectory()),

@@ -5,6 +5,7 @@ import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.ImageState;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.text.NameList;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.ImageLine;
@@ -20,14 +21,23 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Executes the admin API's requests about pushed images. Thread-safe. */
 public final class NodeImages implements ImageBackend {
+    private static final int NAMES_MAX = 10;
+
     private final ImageCommands commands;
+    private final Supplier<List<String>> unreachable;
     private final Path uploads;
 
-    /** Deletes the uploads that an earlier run has left in the state directory. */
-    public NodeImages(ImageCommands commands, Path stateDirectory) {
+    /**
+     * Deletes the uploads that an earlier run has left in the state directory.
+     *
+     * @param unreachable the names of the members that have failed and not returned
+     */
+    public NodeImages(ImageCommands commands, Path stateDirectory, Supplier<List<String>> unreachable) {
+        this.unreachable = unreachable;
         this.commands = commands;
         this.uploads = stateDirectory.resolve("image-uploads");
         ImageUpload.delete(uploads);
@@ -68,7 +78,7 @@ public final class NodeImages implements ImageBackend {
     }
 
     @Override
-    public CompletionStage<PushReport> status(String push) {
+    public CompletionStage<PushReport> status(String push, boolean byDigest) {
         List<PushedImage> images = push.matches("[0-9a-f]{16}")
                 ? commands.catalog().ofPush(HexFormat.fromHexDigitsToLong(push))
                 : List.of();
@@ -76,7 +86,7 @@ public final class NodeImages implements ImageBackend {
             throw new OverlayException(
                     "the push is unknown, or another command has repeated or removed it; see 'banyan image list'");
         }
-        return commands.states(images).thenCompose(states -> report(images, states));
+        return commands.states(images, byDigest).thenCompose(states -> report(images, states));
     }
 
     private CompletionStage<PushReport> report(List<PushedImage> images, Map<String, ImageState> states) {
@@ -86,7 +96,7 @@ public final class NodeImages implements ImageBackend {
                         one.getValue().kind().name(),
                         one.getValue().detail()))
                 .toList();
-        PushReport plain = new PushReport(lines(images), List.of(), List.of(), members, null);
+        PushReport plain = new PushReport(lines(images), List.of(), unreachableNotes(states), members, null);
         if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {
             return CompletableFuture.completedStage(plain);
         }
@@ -96,8 +106,20 @@ public final class NodeImages implements ImageBackend {
                 .toList();
         return OptionalSavings.orElse(
                 commands.savings(images, ready)
-                        .thenApply(savings -> new PushReport(plain.images(), List.of(), List.of(), members, savings)),
+                        .thenApply(
+                                savings -> new PushReport(plain.images(), List.of(), plain.notes(), members, savings)),
                 plain);
+    }
+
+    /** The group forgets a failed member and its labels after a while, so the survey cannot tell whether it is a target. */
+    private List<String> unreachableNotes(Map<String, ImageState> states) {
+        List<String> omitted = unreachable.get().stream()
+                .filter(name -> !states.containsKey(name))
+                .toList();
+        return omitted.isEmpty()
+                ? List.of()
+                : List.of("unreachable and not counted: " + NameList.abbreviated(omitted, NAMES_MAX)
+                        + "; targets catch up when they return");
     }
 
     @Override

@@ -21,7 +21,7 @@ class NodeAdminTest {
     void aRebuiltGroupIsInTheEventLogAndBecomesHealthyAgain() {
         OverlayNode node = (OverlayNode) cluster.node("a");
         GroupMember group = node.member("g");
-        NodeAdmin admin = new NodeAdmin(node, group, null, () -> null);
+        NodeAdmin admin = new NodeAdmin(node, group, null, new LostMembers(), () -> null);
 
         CoreFault.in(group, "injected by the test");
 

@@ -235,8 +235,7 @@ final class AdminRoutes extends AllDirectives {
                                 () -> list("images", backend.images().list())))),
                 path(
                         segment("v1").slash("images").slash("pushes").slash(segment()),
-                        push -> get(() ->
-                                withoutParameters(() -> report(backend.images().status(push))))),
+                        push -> get(() -> parameters(List.of("by"), values -> report(images.status(push, values))))),
                 path(
                         segment("v1").slash("deployments"),
                         () -> get(() -> inEnvironment(view -> report(deployments.list(view))))),

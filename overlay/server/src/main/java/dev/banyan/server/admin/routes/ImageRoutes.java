@@ -7,6 +7,7 @@ import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.json.UploadReport;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -87,6 +88,11 @@ final class ImageRoutes extends AllDirectives {
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(String.valueOf(e.getMessage()));
         }
+    }
+
+    CompletionStage<PushReport> status(String push, Map<String, List<String>> parameters) {
+        String by = new QueryParameters(parameters).choice("by", "tag", "digest");
+        return backend.images().status(push, by.equals("digest"));
     }
 
     Route remove(byte[] body) {

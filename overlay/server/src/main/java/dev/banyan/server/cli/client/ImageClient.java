@@ -85,8 +85,10 @@ public final class ImageClient {
         return connection.get("/v1/images", Listed.class).images();
     }
 
-    public PushReport status(String push) {
-        return connection.get("/v1/images/pushes/" + UrlText.segment(push), PushReport.class);
+    /** Asks the members about a push. With {@code byDigest}, a tag that has moved is no failure. */
+    public PushReport status(String push, boolean byDigest) {
+        return connection.get(
+                "/v1/images/pushes/" + UrlText.segment(push) + (byDigest ? "?by=digest" : ""), PushReport.class);
     }
 
     /** Returns the removed images. */

@@ -77,13 +77,14 @@ public final class ImageCommand {
             @Mixin NodeOptions node) {
         PushedName name = parse(image);
         ImageClient client = node.client().images();
-        PushReport report = client.status(client.list().stream()
+        ImageLine found = client.list().stream()
                 .filter(one -> one.repository().equals(name.repository())
                         && List.of(one.tag(), one.digest()).contains(name.reference()))
                 .findFirst()
-                .orElseThrow(() ->
-                        new CommandFailedException(name + " has not been pushed; 'banyan image list' shows the images"))
-                .push());
+                .orElseThrow(() -> new CommandFailedException(
+                        name + " has not been pushed; 'banyan image list' shows the images"));
+        PushReport report = client.status(found.push(), found.digest().equals(name.reference()));
+        report.notes().forEach(note -> console.note("banyan: " + note));
         if (json) {
             console.printJson(report);
         } else {

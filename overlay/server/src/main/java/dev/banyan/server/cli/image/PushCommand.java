@@ -16,6 +16,7 @@ import dev.banyan.server.cli.transfer.SavingsText;
 import dev.banyan.server.mirror.PushedName;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -127,9 +128,14 @@ final class PushCommand implements Runnable {
         PushProgress progress = new PushProgress();
         PushReport last =
                 detach ? pushed : follow(client, pushed.images().get(0).push(), progress);
+        List<String> notes = new ArrayList<>(pushed.notes());
+        if (!detach) {
+            last.notes().forEach(note -> console.note("banyan: " + note));
+            notes.addAll(last.notes());
+        }
         if (json) {
-            console.printJson(new PushReport(
-                    pushed.images(), pushed.expired(), pushed.notes(), progress.members(), last.savings()));
+            console.printJson(
+                    new PushReport(pushed.images(), pushed.expired(), notes, progress.members(), last.savings()));
         } else {
             ImageText.members(progress.members()).forEach(console::print);
             SavingsText.of(last.savings()).ifPresent(text -> console.note("banyan: " + text));
@@ -172,7 +178,7 @@ final class PushCommand implements Runnable {
     private PushReport follow(ImageClient client, String push, PushProgress progress) {
         long startNanos = System.nanoTime();
         while (true) {
-            PushReport report = client.status(push);
+            PushReport report = client.status(push, false);
             List<PushReport.Member> members = report.members();
             long nowNanos = System.nanoTime();
             progress.update(nowNanos, members);

@@ -306,6 +306,18 @@ class ImagePushTest {
     }
 
     @Test
+    void statusByDigestSucceedsAfterTheTagHasMoved() throws Exception {
+        String first = digest(push("issuer", "moved:1", "1"));
+        push("issuer", "moved:1", "2", "--where", "role=web").succeeds();
+
+        assertThat(resolve(WEB, "moved", first)).isEqualTo(first);
+        assertThat(nodes.at("issuer", "image", "status", "moved@" + first)
+                        .succeeds()
+                        .out())
+                .contains("2 ready: db, web");
+    }
+
+    @Test
     void statusNamesTheDigest() throws Exception {
         String digest = digest(push("issuer", "shown:1", "1"));
         assertThat(nodes.at("issuer", "image", "status", "shown:1").succeeds().err())
