@@ -6,8 +6,10 @@ import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import dev.banyan.server.cli.options.NodeOptions;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -120,6 +122,10 @@ public final class DeployCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(),
                     "FILE must be a directory or a file, was '" + file + "'; use . for the working directory");
+        }
+        if (Set.of("status", "list", "history").contains(file.toString()) && Files.notExists(file)) {
+            console.note("banyan: '" + file
+                    + "' is taken as a file to deploy; 'banyan deployments' shows the existing deployments");
         }
         return file.toAbsolutePath().normalize();
     }

@@ -7,6 +7,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.client.AdminClient;
+import dev.banyan.server.cli.client.LineStream;
 import dev.banyan.server.cli.client.TopicClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
@@ -153,12 +154,7 @@ public final class SubscribeCommand implements Runnable {
         lastEventNanos = System.nanoTime();
         Map<String, String> parameters = parameters(start);
         TopicClient client = node.client().topics();
-        boolean ended = client.subscribe(topic, parameters).forEach(line -> handle(client, line), () -> {
-            explainDelay();
-            printed.awaitReader(IDLE_PAUSE);
-            tryAcknowledge(client);
-        });
-        if (!ended) {
+        if (!consume(client, client.subscribe(topic, parameters))) {
             return;
         }
         String why = "the subscription ended because the node is leaving its group";
@@ -167,6 +163,27 @@ public final class SubscribeCommand implements Runnable {
                     why + "; received " + (count - left) + " of " + count + " messages (--count)");
         }
         console.note("banyan: " + why);
+    }
+
+    /** Returns true if the node ended the subscription. */
+    private boolean consume(TopicClient client, LineStream stream) {
+        try {
+            return stream.forEach(line -> handle(client, line), () -> {
+                explainDelay();
+                printed.awaitReader(IDLE_PAUSE);
+                tryAcknowledge(client);
+            });
+        } catch (CommandFailedException e) {
+            if (!(e.getCause() instanceof IOException)) {
+                throw e;
+            }
+            throw new CommandFailedException(
+                    e.getMessage()
+                            + (durable == null
+                                    ? "; --from earliest replays the retained messages, and --durable NAME makes a subscription resumable"
+                                    : "; repeat the command to resume"),
+                    e);
+        }
     }
 
     private Map<String, String> parameters(String start) {

@@ -97,6 +97,11 @@ class DeployCommandTest {
     }
 
     @Test
+    void deployStatusPointsToTheDeploymentsCommand() {
+        cluster.run("deploy", "status").fails("'banyan deployments' shows the existing deployments");
+    }
+
+    @Test
     void aDeploymentReportsWhatItsMembersHaveSaved() throws IOException {
         byte[] library = new byte[2_000_000];
         new Random(3).nextBytes(library);
