@@ -461,7 +461,7 @@ class PackageDirectionTest {
                         "server.mirror"),
                 Part.of("server.admin.console"),
                 Part.of("server.service", "overlay", "overlay.security"),
-                Part.of("server.admin.json", "overlay", "overlay.status"),
+                Part.of("server.admin.json", "overlay", "overlay.status", "overlay.text"),
                 Part.of(
                         "server.admin",
                         "overlay.live.core",

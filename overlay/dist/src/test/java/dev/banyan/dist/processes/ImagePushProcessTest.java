@@ -162,7 +162,7 @@ class ImagePushProcessTest {
 
     @Test
     @Tag("extended")
-    void aFailedMemberIsStillNamedAfterTheGroupHasForgottenIt() throws Exception {
+    void aFailedMemberIsStillNamedAfterItsRemovalAndARestartOfTheReportingNode() throws Exception {
         try (ProcessFleet fleet = fleet()) {
             startThree(fleet);
             fleet.node("n4").start().awaitTreeOf(4);
@@ -179,6 +179,31 @@ class ImagePushProcessTest {
                     assertThat(at(pusher, "image", "status", "shop:1").err()).contains(note));
             assertThat(at(pusher, push).succeeds().err()).contains(note);
             assertThat(at(pusher, "tree").out()).containsPattern("unreachable since .*: n4");
+
+            pusher.signal("TERM");
+            pusher.exitCode();
+            pusher.start().awaitTreeOf(3);
+
+            String file = Files.writeString(directory.resolve("app.txt"), "1").toString();
+            for (String[] command : List.of(
+                    push,
+                    new String[] {"send", file, "--name", "copy.txt"},
+                    new String[] {"deploy", file, "--dry-run"},
+                    new String[] {"deploy", file},
+                    new String[] {"deployments", "app.txt", "--verify"})) {
+                assertThat(at(pusher, command).succeeds().err())
+                        .as(String.join(" ", command))
+                        .containsOnlyOnce(note);
+            }
+            assertThat(at(pusher, "send", file, "--name", "copy.txt", "--to", "n3")
+                            .succeeds()
+                            .err())
+                    .doesNotContain(note);
+
+            fleet.node("n4").start().awaitTreeOf(4);
+            await().untilAsserted(() ->
+                    assertThat(fleet.node("n4").received("app.txt")).hasContent("1"));
+            assertThat(at(pusher, "deployments", "app.txt").succeeds().err()).doesNotContain(note);
         }
     }
 

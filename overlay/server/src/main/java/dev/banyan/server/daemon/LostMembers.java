@@ -6,11 +6,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Remembers the members of a group that became unreachable without leaving, also after the cluster has removed them. Any thread. */
@@ -23,6 +25,24 @@ final class LostMembers {
     private final Set<String> inGroup = new HashSet<>();
     /** Oldest first. */
     private final Map<String, Instant> lostSince = new LinkedHashMap<>();
+
+    private final Consumer<List<TreeReport.Lost>> store;
+
+    /**
+     * @param restored the members that were lost before this node started
+     * @param store called by {@link #save}; may block
+     */
+    LostMembers(List<TreeReport.Lost> restored, Consumer<List<TreeReport.Lost>> store) {
+        this.store = store;
+        restored.stream()
+                .sorted(Comparator.comparing(TreeReport.Lost::since))
+                .forEach(member -> lostSince.put(member.name(), Instant.parse(member.since())));
+    }
+
+    /** Not synchronized, so that a slow disk does not block readers. */
+    void save() {
+        store.accept(all());
+    }
 
     /** Takes the present members of the cluster, and the names of those in the group. */
     synchronized void observe(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {

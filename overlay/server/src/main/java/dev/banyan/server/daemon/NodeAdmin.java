@@ -117,7 +117,7 @@ final class NodeAdmin implements AdminBackend {
         this.reload = reload;
         this.readiness = new Readiness(node.settings().edge().isEdge());
         this.sent = new SubmittedTransfers(
-                node.name(), group, node.settings().group().directory().endedMax());
+                node.name(), group, node.settings().group().directory().endedMax(), this::unreachableMembers);
         watchMembers();
     }
 
@@ -127,6 +127,7 @@ final class NodeAdmin implements AdminBackend {
             return;
         }
         observeMemberTable();
+        lost.save();
         if (node.settings().edge().isEdge()) {
             CompletableFuture.delayedExecutor(EDGE_WATCH_SECONDS, TimeUnit.SECONDS)
                     .execute(this::watchMembers);
@@ -646,6 +647,12 @@ final class NodeAdmin implements AdminBackend {
         Thread thread = new Thread(task, "banyan-" + node.name() + "-" + what);
         thread.setDaemon(true);
         thread.start();
+    }
+
+    @Override
+    public List<String> unreachableMembers() {
+        Set<String> present = group.memberNames();
+        return lost.names().stream().filter(name -> !present.contains(name)).toList();
     }
 
     @Override

@@ -65,6 +65,8 @@ public final class StandaloneNode implements AutoCloseable {
     private final AdminFiles files;
     private final AdminToken token;
     private final ConsoleSessions consoles = new ConsoleSessions();
+    private final LostMembersFile lostFile;
+    private final LostMembers lost;
     private final NodeAdmin backend;
     private final TopicGateway topics;
     private @Nullable AdminServer admin;
@@ -82,7 +84,8 @@ public final class StandaloneNode implements AutoCloseable {
         this.token = files.newToken();
         TopicTokens topicTokens = new TopicTokens(adminSettings.topicTokens());
         ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
-        LostMembers lost = new LostMembers();
+        this.lostFile = new LostMembersFile(node.settings().stateDirectory().orElseThrow(), group.name());
+        this.lost = new LostMembers(lostFile.read(), lostFile::write);
         NodeImages images = new NodeImages(
                 group.deploymentService().startImages(server.mirror().port() > 0),
                 node.settings().stateDirectory().orElseThrow(),
@@ -315,6 +318,7 @@ public final class StandaloneNode implements AutoCloseable {
         if (mirror != null) {
             mirror.close();
         }
+        lostFile.close(lost.all());
         node.close();
         ended.handle((done, failure) -> done).toCompletableFuture().join();
     }

@@ -5,12 +5,12 @@ import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.ImageState;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
-import dev.banyan.overlay.text.NameList;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.json.UnreachableNote;
 import dev.banyan.server.mirror.PushedName;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -25,7 +25,6 @@ import java.util.function.Supplier;
 
 /** Executes the admin API's requests about pushed images. Thread-safe. */
 public final class NodeImages implements ImageBackend {
-    private static final int NAMES_MAX = 10;
 
     private final ImageCommands commands;
     private final Supplier<List<String>> unreachable;
@@ -96,7 +95,12 @@ public final class NodeImages implements ImageBackend {
                         one.getValue().kind().name(),
                         one.getValue().detail()))
                 .toList();
-        PushReport plain = new PushReport(lines(images), List.of(), unreachableNotes(states), members, null);
+        PushReport plain = new PushReport(
+                lines(images),
+                List.of(),
+                UnreachableNote.CATCH_UP.appendTo(List.of(), unreachable.get(), states.keySet()),
+                members,
+                null);
         if (states.values().stream().anyMatch(state -> state.kind() == ImageState.Kind.FETCHING)) {
             return CompletableFuture.completedStage(plain);
         }
@@ -109,17 +113,6 @@ public final class NodeImages implements ImageBackend {
                         .thenApply(
                                 savings -> new PushReport(plain.images(), List.of(), plain.notes(), members, savings)),
                 plain);
-    }
-
-    /** The group forgets a failed member and its labels after a while, so the survey cannot tell whether it is a target. */
-    private List<String> unreachableNotes(Map<String, ImageState> states) {
-        List<String> omitted = unreachable.get().stream()
-                .filter(name -> !states.containsKey(name))
-                .toList();
-        return omitted.isEmpty()
-                ? List.of()
-                : List.of("unreachable and not counted: " + NameList.abbreviated(omitted, NAMES_MAX)
-                        + "; targets catch up when they return");
     }
 
     @Override

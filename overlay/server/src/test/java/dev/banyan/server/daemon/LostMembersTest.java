@@ -10,7 +10,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LostMembersTest {
-    private final LostMembers lost = new LostMembers();
+    private final LostMembers lost = new LostMembers(List.of(), members -> {});
 
     private static ClusterView.Member member(String name, String status, boolean reachable) {
         return new ClusterView.Member(name, name + ":7350", status, reachable);

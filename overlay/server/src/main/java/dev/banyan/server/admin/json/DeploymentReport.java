@@ -56,10 +56,11 @@ public record DeploymentReport(
     }
 
     public static DeploymentReport of(DeploymentStatus status) {
-        return of(status, null);
+        return of(status, null, List.of());
     }
 
-    public static DeploymentReport of(DeploymentStatus status, @Nullable Savings savings) {
+    /** Converts a status, with a note that names the unreachable members that it omits. */
+    public static DeploymentReport of(DeploymentStatus status, @Nullable Savings savings, List<String> unreachable) {
         Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
         for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
             counts.put(state, status.count(state));
@@ -76,7 +77,12 @@ public record DeploymentReport(
                 counts,
                 status.members().stream().map(Member::of).toList(),
                 status.failures(),
-                status.notes(),
+                UnreachableNote.CATCH_UP.appendTo(
+                        status.notes(),
+                        unreachable,
+                        status.members().stream()
+                                .map(DeploymentStatus.Member::name)
+                                .toList()),
                 status.environment(),
                 savings);
     }

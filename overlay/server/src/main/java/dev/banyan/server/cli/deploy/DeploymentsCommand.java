@@ -107,6 +107,10 @@ public final class DeploymentsCommand implements Runnable {
         } else {
             DeploymentText.table(reports).lines(console.resultColumns()).forEach(console::print);
         }
+        reports.stream()
+                .flatMap(report -> report.notes().stream())
+                .distinct()
+                .forEach(note -> console.note("banyan: " + note));
         if (verify || repair) {
             reports.forEach(this::requireIntact);
         }

@@ -598,6 +598,11 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
+    public List<String> unreachableMembers() {
+        return List.of();
+    }
+
+    @Override
     public ImageBackend images() {
         return (ImageBackend) Proxy.newProxyInstance(
                 ImageBackend.class.getClassLoader(),

@@ -1,0 +1,76 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.release.store.JsonFile;
+import dev.banyan.overlay.warning.WarningBackoff;
+import dev.banyan.server.admin.json.TreeReport;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Stores the {@link LostMembers} in the state directory, because the group cannot tell a restarted node about members that it has removed. The list
+ * is used only in reports, so I/O errors are logged and not thrown. Blocking and thread-safe.
+ */
+final class LostMembersFile {
+    private static final Logger LOG = LoggerFactory.getLogger(LostMembersFile.class);
+    private static final int FORMAT = 1;
+
+    private final Path file;
+    private final String group;
+    private final WarningBackoff warnings = new WarningBackoff();
+    private List<TreeReport.Lost> stored = List.of();
+    private boolean closed;
+
+    record Content(int format, String group, List<TreeReport.Lost> members) {
+        Content {
+            for (TreeReport.Lost member : members) {
+                Objects.requireNonNull(member.name(), "name");
+                var unused = Instant.parse(member.since());
+            }
+        }
+    }
+
+    LostMembersFile(Path stateDirectory, String group) {
+        this.file = stateDirectory.resolve("unreachable");
+        this.group = group;
+    }
+
+    /** Returns no members if the file is missing or unreadable, or belongs to another group. */
+    synchronized List<TreeReport.Lost> read() {
+        if (Files.exists(file)) {
+            try {
+                Content content = JsonFile.read(file, Content.class, FORMAT);
+                stored = group.equals(content.group()) ? content.members() : List.of();
+            } catch (IOException e) {
+                LOG.warn("ignoring {}, which is safe to delete: {}", file, e.getMessage());
+            }
+        }
+        return stored;
+    }
+
+    /** Does nothing if the members are unchanged. */
+    synchronized void write(List<TreeReport.Lost> members) {
+        if (closed || members.equals(stored)) {
+            return;
+        }
+        try {
+            JsonFile.write(file, new Content(FORMAT, group, members));
+            stored = members;
+        } catch (IOException e) {
+            if (warnings.takeDue(System.nanoTime())) {
+                LOG.warn("cannot store the unreachable members in {}: {}", file, e.toString());
+            }
+        }
+    }
+
+    /** Writes for the last time, before the node releases its state directory. */
+    synchronized void close(List<TreeReport.Lost> members) {
+        write(members);
+        closed = true;
+    }
+}
