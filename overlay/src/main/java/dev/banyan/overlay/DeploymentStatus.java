@@ -15,7 +15,8 @@ import java.util.List;
  * @param unnamedOffline further offline targets, whose names are unknown in a very large group
  * @param failures the members that failed during the rollout, whatever their state is now
  * @param settled whether no member that responds is still downloading, verifying, activating or waiting for its turn
- * @param notes warnings about the content and the targets; only in the result of a command
+ * @param notes a warning about failed members that {@code members} omits and, in the result of a command, warnings about the content and
+ *     the targets
  */
 public record DeploymentStatus(
         String name,

@@ -14,8 +14,9 @@ public interface Transfer {
     String id();
 
     /**
-     * Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped. As
-     * results arrive, a last note names the members that are skipped because they have no receive directory.
+     * Returns warnings about the content, such as symbolic links that will not resolve or metadata that is dropped, and
+     * about members that are not counted because they failed in the 24 hours before the transfer. As results arrive,
+     * a last note names the members that are skipped because they have no receive directory.
      */
     default List<String> notes() {
         return List.of();

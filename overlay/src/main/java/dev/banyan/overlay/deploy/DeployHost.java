@@ -36,6 +36,9 @@ public interface DeployHost {
     /** The names of the members that have recently failed or been cut off. */
     List<String> vanished();
 
+    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
+    List<String> unreachable();
+
     /** The sites, by member. */
     Map<String, String> sites();
 

@@ -17,6 +17,7 @@ import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.text.UnreachableNote;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -175,18 +176,18 @@ record DeploymentsView(
     @Override
     public CompletionStage<DeploymentStatus> completion(DeploymentStatus started) {
         DeploymentKey key = DeploymentKey.decode(started.name());
-        return result(() ->
+        return query(() ->
                 queries.poll(() -> queries.status(key, started.generation().id()), DeploymentStatus::finished));
     }
 
     @Override
     public CompletionStage<DeploymentStatus> status(String name) {
-        return result(() -> queries.status(shown(name)));
+        return query(() -> queries.status(shown(name)));
     }
 
     @Override
     public CompletionStage<DeploymentStatus> status(String name, String generation) {
-        return result(() -> queries.status(
+        return query(() -> queries.status(
                 context.trusted(name).entrySet().stream()
                         .filter(one -> named.isEmpty()
                                 && one.getValue().find(generation).isPresent())
@@ -198,7 +199,9 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<List<DeploymentStatus>> list() {
-        return result(() -> queries.list(key -> isIncluded(key.environment())));
+        return result(() -> queries.list(key -> isIncluded(key.environment()))
+                .thenApply(all ->
+                        all.stream().map(status -> withNotes(status, List.of())).toList()));
     }
 
     private boolean isIncluded(String environment) {
@@ -246,7 +249,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> verify(String name) {
-        return result(() -> queries.verify(shown(name)));
+        return query(() -> queries.verify(shown(name)));
     }
 
     @Override
@@ -274,7 +277,14 @@ record DeploymentsView(
         });
     }
 
-    private static DeploymentStatus withNotes(DeploymentStatus status, List<String> notes) {
+    private CompletionStage<DeploymentStatus> query(Supplier<CompletableFuture<DeploymentStatus>> query) {
+        return result(() -> query.get().thenApply(status -> withNotes(status, List.of())));
+    }
+
+    /** Adds the notes, and a warning about the unreachable members that the status omits. */
+    private DeploymentStatus withNotes(DeploymentStatus status, List<String> notes) {
+        List<String> listed =
+                status.members().stream().map(DeploymentStatus.Member::name).toList();
         return new DeploymentStatus(
                 status.name(),
                 status.generation(),
@@ -286,7 +296,7 @@ record DeploymentsView(
                 status.unnamedOffline(),
                 status.failures(),
                 status.settled(),
-                notes);
+                UnreachableNote.CATCH_UP.appendTo(notes, context.host().unreachable(), listed));
     }
 
     /** Hands a result to the application, with a refused command or invalid name as an {@link OverlayException}. */

@@ -23,6 +23,7 @@ import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.store.SharedPaths;
 import dev.banyan.overlay.text.NameList;
+import dev.banyan.overlay.text.UnreachableNote;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -150,7 +151,10 @@ final class OperatorCommands {
                                             .toList(),
                                     offline,
                                     survey.in(Report.State.REFUSED),
-                                    notes(request, build)));
+                                    UnreachableNote.CATCH_UP.appendTo(
+                                            notes(request, build),
+                                            context.host().unreachable(),
+                                            offline)));
                 }));
     }
 

@@ -50,6 +50,11 @@ record GroupDeployHost(GroupMember member, MemberLabels memberLabels) implements
     }
 
     @Override
+    public List<String> unreachable() {
+        return member.unreachable().names();
+    }
+
+    @Override
     public List<String> vanished() {
         return member.vanished().stream().map(NodeId::name).toList();
     }

@@ -92,6 +92,7 @@ public final class GroupMember implements Group {
     private final Lazy<Releases> releases;
     private final GroupLifecycle<SessionFeatures> lifecycle;
     private final MemberList members;
+    private final UnreachableMembers unreachable;
     private final MemberLabels labels;
     private final GroupAddressees addressees;
     private final RoundTrips roundTrips;
@@ -154,6 +155,7 @@ public final class GroupMember implements Group {
                 host,
                 system);
         this.members = new MemberList(state.tables(), () -> session().known());
+        this.unreachable = new UnreachableMembers(name, members, host.self().isEdge(), services);
         this.labels = new MemberLabels(state.tables());
         labels.write(settings.labels());
         this.awaitsContact = host.seeded();
@@ -389,8 +391,12 @@ public final class GroupMember implements Group {
     }
 
     /** See {@link MemberList#vanished}. */
-    public List<NodeId> vanished() {
+    List<NodeId> vanished() {
         return members.vanished();
+    }
+
+    public UnreachableMembers unreachable() {
+        return unreachable;
     }
 
     /** Resolves names, labels and a selector; see {@link Recipients#resolve}. */
@@ -469,8 +475,15 @@ public final class GroupMember implements Group {
 
     @Override
     public CompletionStage<Transfer> preload(URI uri, FetchOptions options, SendOptions to) {
-        RecipientSet recipients = sender().recipients(uri.getPath(), to);
-        return Callbacks.handOver(fetches().preloads().preload(uri, options, recipients, to.limitBitsPerSecond()));
+        FileSender sender = sender();
+        RecipientSet recipients = sender.recipients(uri.getPath(), to);
+        return Callbacks.handOver(fetches()
+                .preloads()
+                .preload(uri, options, recipients, to.limitBitsPerSecond())
+                .thenApply(transfer -> {
+                    sender.warnOfUnreachable(transfer, to);
+                    return transfer;
+                }));
     }
 
     @Override

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +50,17 @@ final class MemberList {
     /** The members that failed or were cut off within {@code banyan.state.grace}, sorted by name; not those that left the group. */
     List<NodeId> vanished() {
         return current().vanished();
+    }
+
+    /** Whether any member has {@link #vanished}. Does not build the list, which is costly in a large group. */
+    boolean hasVanished() {
+        AtomicBoolean found = new AtomicBoolean();
+        tables.forEach(MemberEntry.TABLE, (entry, alive) -> {
+            if (!alive) {
+                found.set(true);
+            }
+        });
+        return found.get();
     }
 
     /** By name, the version of Banyan that each member runs. Omits a member unless the entry of its listed incarnation has arrived. */

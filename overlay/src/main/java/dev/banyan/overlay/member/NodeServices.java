@@ -15,4 +15,5 @@ public record NodeServices(
         Lazy<PatchResources> patches,
         DeploymentWatch deployments,
         DiskPool disk,
-        Optional<Path> stateDirectory) {}
+        Optional<Path> stateDirectory,
+        String mainGroup) {}

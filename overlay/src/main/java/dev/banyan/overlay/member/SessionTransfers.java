@@ -83,6 +83,11 @@ final class SessionTransfers {
         }
 
         @Override
+        public List<String> unreachable() {
+            return member.unreachable().names();
+        }
+
+        @Override
         public List<String> older() {
             return member.memberIds().stream()
                     .filter(other -> member.linkAddressOf(other).isEmpty())

@@ -46,7 +46,8 @@ final class NodeFeatures {
                         settings.name(), settings.bulk().patch(), settings.send(), settings.stateDirectory())),
                 deployments,
                 disk,
-                settings.stateDirectory());
+                settings.stateDirectory(),
+                settings.mainGroup());
     }
 
     private static TransferServices transfers(

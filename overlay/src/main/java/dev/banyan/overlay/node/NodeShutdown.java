@@ -79,6 +79,7 @@ final class NodeShutdown {
                     settings.group().longestLeave().plus(settings.closeTimeout().multipliedBy(3)));
             return;
         }
+        node.groups().forEach(group -> group.unreachable().close());
         node.control().beginStop();
         stopDeployments();
         // First, so that senders are notified.
@@ -112,6 +113,7 @@ final class NodeShutdown {
             return;
         }
         node.groups().forEach(GroupMember::cut);
+        node.groups().forEach(group -> group.unreachable().abandon());
         node.control().beginStop();
         stopDeployments();
         node.services().transfers().whenStarted(started -> started.hooks().abandon());

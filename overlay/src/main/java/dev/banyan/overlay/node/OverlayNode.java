@@ -250,6 +250,7 @@ public final class OverlayNode implements Overlay {
         trust.catchUp();
         control.join(new ControlPlane.Node(self, state, clock, this::isStarved, groups.values(), mail, this::giveUp));
         started = true;
+        UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
     }
 

@@ -43,6 +43,12 @@ public final class Recipients {
         return matching;
     }
 
+    /** Whether the receivers list every possible recipient by name, rather than by a label or a selector alone. */
+    public static boolean areNamed(List<String> receivers) {
+        List<String> listed = Selector.namesAndLabels(receivers);
+        return !listed.isEmpty() && listed.stream().noneMatch(receiver -> receiver.contains("="));
+    }
+
     /** For messages, as in {@code stage=test among web-1,role=db}. */
     public static String describe(List<String> receivers) {
         String listed = String.join(",", Selector.namesAndLabels(receivers));

@@ -27,6 +27,7 @@ import dev.banyan.overlay.release.Rollback;
 import dev.banyan.overlay.release.core.RollbackPlan;
 import dev.banyan.overlay.release.scan.AttributeCheck;
 import dev.banyan.overlay.release.scan.SentDirectory;
+import dev.banyan.overlay.text.UnreachableNote;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
@@ -67,6 +68,9 @@ public final class FileSender implements ReleaseSender {
 
         /** The members that run an earlier release. */
         List<String> older();
+
+        /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
+        List<String> unreachable();
     }
 
     private final TransferWiring wiring;
@@ -140,6 +144,14 @@ public final class FileSender implements ReleaseSender {
             outgoing.note(AttributeCheck.ofFile(file));
         }
         return transfer;
+    }
+
+    /** Adds a note that names the failed members that might otherwise be recipients of a new transfer. */
+    public void warnOfUnreachable(Transfer transfer, SendOptions options) {
+        if (transfer instanceof OutgoingTransfer outgoing && !Recipients.areNamed(options.receivers())) {
+            outgoing.noteUnreachable(
+                    UnreachableNote.REPEAT.appendTo(List.of(), members.unreachable(), options.receivers()));
+        }
     }
 
     /** An edge node learns of the other members only over its tree link. */
@@ -330,6 +342,7 @@ public final class FileSender implements ReleaseSender {
 
     private OutgoingTransfer begin(GroupTransfers.Sending send, Optional<InlineContent> content, SendOptions options) {
         OutgoingTransfer transfer = send.transfer();
+        warnOfUnreachable(transfer, options);
         traces.sends(transfer.header());
         var unused = transfer.completion().whenComplete((result, failure) -> {
             if (failure != null) {

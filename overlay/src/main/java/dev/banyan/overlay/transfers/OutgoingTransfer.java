@@ -52,6 +52,7 @@ public final class OutgoingTransfer implements Transfer {
     private MemberState ownState = new MemberState.Receiving(0);
 
     private volatile List<String> notes = List.of();
+    private volatile List<String> unreachableNotes = List.of();
     private volatile Optional<String> skippedNote = Optional.empty();
     private volatile Optional<TransferSignature> presigned = Optional.empty();
     private volatile long endNanos = Long.MAX_VALUE;
@@ -87,11 +88,17 @@ public final class OutgoingTransfer implements Transfer {
 
     @Override
     public List<String> notes() {
-        return Stream.concat(notes.stream(), skippedNote.stream()).toList();
+        return Stream.of(notes, unreachableNotes, skippedNote.stream().toList())
+                .flatMap(List::stream)
+                .toList();
     }
 
     void note(List<String> sentences) {
         notes = sentences;
+    }
+
+    void noteUnreachable(List<String> sentences) {
+        unreachableNotes = sentences;
     }
 
     @Override

@@ -64,6 +64,11 @@ class FileSenderTest {
 
     private static final class TwoMembers implements FileSender.Members {
         @Override
+        public List<String> unreachable() {
+            return List.of();
+        }
+
+        @Override
         public List<String> older() {
             return List.of();
         }

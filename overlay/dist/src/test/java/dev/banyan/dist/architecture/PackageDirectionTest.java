@@ -329,6 +329,7 @@ class PackageDirectionTest {
                         "overlay.recipients",
                         "overlay.release",
                         "overlay.release.receive",
+                        "overlay.release.store",
                         "overlay.signing",
                         "overlay.state",
                         "overlay.state.core",
@@ -461,7 +462,7 @@ class PackageDirectionTest {
                         "server.mirror"),
                 Part.of("server.admin.console"),
                 Part.of("server.service", "overlay", "overlay.security"),
-                Part.of("server.admin.json", "overlay", "overlay.status", "overlay.text"),
+                Part.of("server.admin.json", "overlay", "overlay.status"),
                 Part.of(
                         "server.admin",
                         "overlay.live.core",

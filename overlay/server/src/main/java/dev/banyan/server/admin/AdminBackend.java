@@ -271,7 +271,4 @@ public interface AdminBackend {
 
     /** The pushed images of the node's group. */
     ImageBackend images();
-
-    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
-    List<String> unreachableMembers();
 }

@@ -63,7 +63,6 @@ import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -75,7 +74,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Sink;
@@ -89,27 +87,18 @@ import org.slf4j.LoggerFactory;
 final class NodeAdmin implements AdminBackend {
     private static final Logger LOG = LoggerFactory.getLogger(NodeAdmin.class);
     private static final int WATCH_SECONDS = 2;
-    /** Well within banyan.state.grace, and rare enough for an idle edge node. */
-    private static final int EDGE_WATCH_SECONDS = 15;
 
     private final OverlayNode node;
     private final GroupMember group;
     private final ImageBackend images;
     private final Supplier<ReloadReport> reload;
     private final SubmittedTransfers sent;
-    private final LostMembers lost;
     private final Readiness readiness;
     /** Converted once, because each conversion is retained until the node stops. */
     private final CompletableFuture<?> ended;
 
-    /**
-     * Starts to record failed members in {@code lost}.
-     *
-     * @param reload reloads the configuration; may block
-     */
-    NodeAdmin(
-            OverlayNode node, GroupMember group, ImageBackend images, LostMembers lost, Supplier<ReloadReport> reload) {
-        this.lost = lost;
+    /** @param reload reloads the configuration; may block */
+    NodeAdmin(OverlayNode node, GroupMember group, ImageBackend images, Supplier<ReloadReport> reload) {
         this.images = images;
         this.node = node;
         this.ended = node.ended().toCompletableFuture();
@@ -117,45 +106,23 @@ final class NodeAdmin implements AdminBackend {
         this.reload = reload;
         this.readiness = new Readiness(node.settings().edge().isEdge());
         this.sent = new SubmittedTransfers(
-                node.name(), group, node.settings().group().directory().endedMax(), this::unreachableMembers);
-        watchMembers();
+                node.name(), group, node.settings().group().directory().endedMax());
+        watchReadiness();
     }
 
-    /** The cluster and the member table forget a dead member after about a minute, whether or not a console was open to see it. */
-    private void watchMembers() {
-        if (ended.isDone()) {
-            return;
-        }
-        observeMemberTable();
-        lost.save();
-        if (node.settings().edge().isEdge()) {
-            CompletableFuture.delayedExecutor(EDGE_WATCH_SECONDS, TimeUnit.SECONDS)
-                    .execute(this::watchMembers);
+    private void watchReadiness() {
+        if (ended.isDone() || node.settings().edge().isEdge()) {
             return;
         }
         node.cluster().whenComplete((cluster, failure) -> {
             if (cluster != null) {
-                lost.observe(Instant.now(), cluster.members(), group.memberNames());
                 if (!readiness.hasArrived() || cluster.state() != ClusterView.State.MEMBER) {
                     // The result of a health check must not depend on when the previous one was requested.
                     var unused = health();
                 }
             }
-            CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS).execute(this::watchMembers);
+            CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS).execute(this::watchReadiness);
         });
-    }
-
-    /** A core node learns of failed core nodes from its cluster instead. */
-    private void observeMemberTable() {
-        lost.observeTable(Instant.now(), outsideCluster(group.vanished()), outsideCluster(group.memberIds()));
-    }
-
-    private Set<String> outsideCluster(List<NodeId> members) {
-        boolean isEdge = node.settings().edge().isEdge();
-        return members.stream()
-                .filter(member -> isEdge || member.isEdge())
-                .map(NodeId::name)
-                .collect(Collectors.toCollection(LinkedHashSet::new));
     }
 
     @Override
@@ -165,7 +132,7 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<TreeReport> tree() {
-        observeMemberTable();
+        group.unreachable().observeTable();
         return group.survey().thenApply(this::tree);
     }
 
@@ -184,9 +151,10 @@ final class NodeAdmin implements AdminBackend {
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
                 .thenComparing(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
-        List<TreeReport.Lost> gone = lost.all().stream()
+        List<TreeReport.Lost> gone = group.unreachable().all().stream()
                 .filter(member -> !members.containsKey(member.name()))
                 .filter(member -> !survey.silent().contains(member.name()))
+                .map(member -> new TreeReport.Lost(member.name(), member.since()))
                 .toList();
         return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
     }
@@ -647,12 +615,6 @@ final class NodeAdmin implements AdminBackend {
         Thread thread = new Thread(task, "banyan-" + node.name() + "-" + what);
         thread.setDaemon(true);
         thread.start();
-    }
-
-    @Override
-    public List<String> unreachableMembers() {
-        Set<String> present = group.memberNames();
-        return lost.names().stream().filter(name -> !present.contains(name)).toList();
     }
 
     @Override

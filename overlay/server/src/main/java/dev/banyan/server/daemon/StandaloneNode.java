@@ -65,8 +65,6 @@ public final class StandaloneNode implements AutoCloseable {
     private final AdminFiles files;
     private final AdminToken token;
     private final ConsoleSessions consoles = new ConsoleSessions();
-    private final LostMembersFile lostFile;
-    private final LostMembers lost;
     private final NodeAdmin backend;
     private final TopicGateway topics;
     private @Nullable AdminServer admin;
@@ -84,13 +82,11 @@ public final class StandaloneNode implements AutoCloseable {
         this.token = files.newToken();
         TopicTokens topicTokens = new TopicTokens(adminSettings.topicTokens());
         ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
-        this.lostFile = new LostMembersFile(node.settings().stateDirectory().orElseThrow(), group.name());
-        this.lost = new LostMembers(lostFile.read(), lostFile::write);
         NodeImages images = new NodeImages(
                 group.deploymentService().startImages(server.mirror().port() > 0),
                 node.settings().stateDirectory().orElseThrow(),
-                lost::names);
-        this.backend = new NodeAdmin(node, group, images, lost, () -> {
+                group.unreachable()::names);
+        this.backend = new NodeAdmin(node, group, images, () -> {
             ReloadReport report = reloader.reload();
             startIssuer(
                     () -> IssuerService.open(node.settings().stateDirectory()),
@@ -318,7 +314,6 @@ public final class StandaloneNode implements AutoCloseable {
         if (mirror != null) {
             mirror.close();
         }
-        lostFile.close(lost.all());
         node.close();
         ended.handle((done, failure) -> done).toCompletableFuture().join();
     }

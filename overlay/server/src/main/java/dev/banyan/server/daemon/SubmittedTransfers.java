@@ -4,7 +4,6 @@ import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.MemberResult;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
-import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferProgress;
@@ -15,7 +14,6 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.SendReport;
-import dev.banyan.server.admin.json.UnreachableNote;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -28,7 +26,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -49,22 +46,16 @@ final class SubmittedTransfers {
     private final String nodeName;
     private final GroupMember group;
     private final int retainedMax;
-    private final Supplier<List<String>> unreachable;
     /** Oldest first. Finished transfers are evicted beyond the limit. */
     private final Map<String, Sent> sent = new LinkedHashMap<>();
 
     /** Send rate of the last transfer in bytes per second; 0 before the first. */
     private volatile double lastRate;
 
-    /** @param unreachable the members that had failed before the start, and might otherwise be recipients */
-    private record Sent(Transfer transfer, String fileName, SendOptions options, List<String> unreachable) {}
+    private record Sent(Transfer transfer, String fileName, SendOptions options) {}
 
-    /**
-     * @param retainedMax the number of transfers to retain; running ones are never evicted
-     * @param unreachable the names of the members that have failed and are no longer in the group
-     */
-    SubmittedTransfers(String nodeName, GroupMember group, int retainedMax, Supplier<List<String>> unreachable) {
-        this.unreachable = unreachable;
+    /** @param retainedMax the number of transfers to retain; running ones are never evicted */
+    SubmittedTransfers(String nodeName, GroupMember group, int retainedMax) {
         this.nodeName = nodeName;
         this.group = group;
         this.retainedMax = retainedMax;
@@ -76,9 +67,7 @@ final class SubmittedTransfers {
      * @param what describes the content, for the log
      */
     SendReport remember(Transfer transfer, String what, String fileName, SendOptions options) {
-        List<String> listed = Selector.namesAndLabels(options.receivers());
-        boolean isByName = !listed.isEmpty() && listed.stream().noneMatch(receiver -> receiver.contains("="));
-        Sent entry = new Sent(transfer, fileName, options, isByName ? List.of() : unreachable.get());
+        Sent entry = new Sent(transfer, fileName, options);
         LOG.info("{} {} as transfer {}", options.rehearsal() ? "dry run of" : "sending", what, transfer.id());
         transfer.completion().whenComplete((result, failure) -> {
             if (result != null) {
@@ -241,8 +230,7 @@ final class SubmittedTransfers {
                                 .map(m -> new SendReport.Unfinished(m.member(), m.verifiedBytes()))
                                 .toList(),
                 missing,
-                UnreachableNote.REPEAT.appendTo(
-                        transfer.notes(), entry.unreachable(), entry.options().receivers()),
+                transfer.notes(),
                 p.hooks().members() == 0
                         ? null
                         : new SendReport.Hooks(

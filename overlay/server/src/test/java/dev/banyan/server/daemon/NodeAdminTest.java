@@ -8,7 +8,6 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.testkit.BanyanCluster;
-import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -22,7 +21,7 @@ class NodeAdminTest {
     void aRebuiltGroupIsInTheEventLogAndBecomesHealthyAgain() {
         OverlayNode node = (OverlayNode) cluster.node("a");
         GroupMember group = node.member("g");
-        NodeAdmin admin = new NodeAdmin(node, group, null, new LostMembers(List.of(), members -> {}), () -> null);
+        NodeAdmin admin = new NodeAdmin(node, group, null, () -> null);
 
         CoreFault.in(group, "injected by the test");
 

@@ -46,7 +46,7 @@ public final class JsonFile {
     }
 
     /** Whether {@link #read} has failed because of damage, rather than an I/O error or a later format. */
-    static boolean isDamage(IOException failure) {
+    public static boolean isDamage(IOException failure) {
         return failure instanceof Checksum.MismatchException
                 || failure instanceof JsonProcessingException
                 || failure instanceof CharConversionException;

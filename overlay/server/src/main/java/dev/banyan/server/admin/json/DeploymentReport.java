@@ -56,11 +56,10 @@ public record DeploymentReport(
     }
 
     public static DeploymentReport of(DeploymentStatus status) {
-        return of(status, null, List.of());
+        return of(status, null);
     }
 
-    /** Converts a status, with a note that names the unreachable members that it omits. */
-    public static DeploymentReport of(DeploymentStatus status, @Nullable Savings savings, List<String> unreachable) {
+    public static DeploymentReport of(DeploymentStatus status, @Nullable Savings savings) {
         Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
         for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
             counts.put(state, status.count(state));
@@ -77,12 +76,7 @@ public record DeploymentReport(
                 counts,
                 status.members().stream().map(Member::of).toList(),
                 status.failures(),
-                UnreachableNote.CATCH_UP.appendTo(
-                        status.notes(),
-                        unreachable,
-                        status.members().stream()
-                                .map(DeploymentStatus.Member::name)
-                                .toList()),
+                status.notes(),
                 status.environment(),
                 savings);
     }

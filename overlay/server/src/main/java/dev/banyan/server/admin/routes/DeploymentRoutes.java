@@ -2,7 +2,6 @@ package dev.banyan.server.admin.routes;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.MissingNode;
-import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
@@ -14,7 +13,6 @@ import dev.banyan.server.admin.json.DeploymentEnvironments;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
-import dev.banyan.server.admin.json.UnreachableNote;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -57,8 +55,8 @@ final class DeploymentRoutes extends AllDirectives {
     CompletionStage<?> list(Deployments deployments) {
         return deployments
                 .list()
-                .thenApply(all ->
-                        Map.of("deployments", all.stream().map(this::report).toList()));
+                .thenApply(all -> Map.of(
+                        "deployments", all.stream().map(DeploymentReport::of).toList()));
     }
 
     CompletionStage<?> status(String name, Map<String, List<String>> parameters) {
@@ -69,32 +67,13 @@ final class DeploymentRoutes extends AllDirectives {
                 .thenCompose(status -> withSavings(deployments, status));
     }
 
-    private DeploymentReport report(DeploymentStatus status) {
-        return DeploymentReport.of(status, null, backend.unreachableMembers());
-    }
-
-    private DeploymentPlan withUnreachable(DeploymentPlan plan) {
-        return new DeploymentPlan(
-                plan.name(),
-                plan.version(),
-                plan.contentBytes(),
-                plan.waves(),
-                plan.lacking(),
-                plan.offline(),
-                plan.refusing(),
-                UnreachableNote.CATCH_UP.appendTo(plan.notes(), backend.unreachableMembers(), plan.offline()));
-    }
-
-    private CompletionStage<DeploymentReport> withSavings(Deployments deployments, DeploymentStatus status) {
-        DeploymentReport plain = report(status);
+    private static CompletionStage<DeploymentReport> withSavings(Deployments deployments, DeploymentStatus status) {
+        DeploymentReport plain = DeploymentReport.of(status);
         if (!status.finished() || status.generation().state() != DeploymentState.SUCCEEDED) {
             return CompletableFuture.completedStage(plain);
         }
         return OptionalSavings.orElse(
-                deployments
-                        .savings(status)
-                        .thenApply(savings -> DeploymentReport.of(status, savings, backend.unreachableMembers())),
-                plain);
+                deployments.savings(status).thenApply(savings -> DeploymentReport.of(status, savings)), plain);
     }
 
     Route environments(String name) {
@@ -118,16 +97,15 @@ final class DeploymentRoutes extends AllDirectives {
     Route deploy(Deployments view, byte[] body) {
         DeployRequest request = DeployRequest.of(body);
         return whenDone(() -> request.dryRun()
-                ? view.plan(request.file(), request.name(), request.options()).thenApply(this::withUnreachable)
-                : view.deploy(request.file(), request.name(), request.options()).thenApply(this::report));
+                ? view.plan(request.file(), request.name(), request.options())
+                : view.deploy(request.file(), request.name(), request.options()).thenApply(DeploymentReport::of));
     }
 
     private Route promote(Deployments view, String name, DeployRequest.Promotion request) {
         return whenDone(() -> request.dryRun()
                 ? view.planPromotion(name, request.from(), request.version(), request.options())
-                        .thenApply(this::withUnreachable)
                 : view.promote(name, request.from(), request.version(), request.options())
-                        .thenApply(this::report));
+                        .thenApply(DeploymentReport::of));
     }
 
     Route command(Deployments view, String name, String verb, byte[] body) {
@@ -143,7 +121,7 @@ final class DeploymentRoutes extends AllDirectives {
             case "rollback" -> deployments -> deployments.rollback(name, rollback(body));
             default -> null;
         };
-        return command == null ? reject() : whenDone(() -> command.apply(view).thenApply(this::report));
+        return command == null ? reject() : whenDone(() -> command.apply(view).thenApply(DeploymentReport::of));
     }
 
     private static <T> T withoutBody(byte[] body, T command) {

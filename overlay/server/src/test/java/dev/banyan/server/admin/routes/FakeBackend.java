@@ -598,11 +598,6 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public List<String> unreachableMembers() {
-        return List.of();
-    }
-
-    @Override
     public ImageBackend images() {
         return (ImageBackend) Proxy.newProxyInstance(
                 ImageBackend.class.getClassLoader(),

@@ -1,7 +1,6 @@
-package dev.banyan.server.daemon;
+package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.ClusterView;
-import dev.banyan.server.admin.json.TreeReport;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,7 +11,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /** Remembers the members of a group that became unreachable without leaving, also after the cluster has removed them. Any thread. */
@@ -26,25 +24,14 @@ final class LostMembers {
     /** Oldest first. */
     private final Map<String, Instant> lostSince = new LinkedHashMap<>();
 
-    private final Consumer<List<TreeReport.Lost>> store;
-
-    /**
-     * @param restored the members that were lost before this node started
-     * @param store called by {@link #save}; may block
-     */
-    LostMembers(List<TreeReport.Lost> restored, Consumer<List<TreeReport.Lost>> store) {
-        this.store = store;
+    /** @param restored the members that were lost before this node started */
+    LostMembers(List<LostMember> restored) {
         restored.stream()
-                .sorted(Comparator.comparing(TreeReport.Lost::since))
+                .sorted(Comparator.comparing(LostMember::since))
                 .forEach(member -> lostSince.put(member.name(), Instant.parse(member.since())));
     }
 
-    /** Not synchronized, so that a slow disk does not block readers. */
-    void save() {
-        store.accept(all());
-    }
-
-    /** Takes the present members of the cluster, and the names of those in the group. */
+    /** Updates the list from the members of the cluster and the names of those in the group. */
     synchronized void observe(Instant now, List<ClusterView.Member> cluster, Collection<String> group) {
         inGroup.addAll(group);
         inGroup.retainAll(cluster.stream().map(ClusterView.Member::name).collect(Collectors.toSet()));
@@ -61,7 +48,7 @@ final class LostMembers {
     }
 
     /**
-     * Takes what the member table says of the members that this node's cluster does not track.
+     * Updates the list from the member table, for the members that this node's cluster does not track.
      *
      * @param vanished the names of those that have failed recently
      * @param present the names of those that are in the group
@@ -79,16 +66,20 @@ final class LostMembers {
         }
     }
 
+    synchronized boolean isEmpty() {
+        return lostSince.isEmpty();
+    }
+
     /** Sorted. */
     synchronized List<String> names() {
         return lostSince.keySet().stream().sorted().toList();
     }
 
     /** By name. */
-    synchronized List<TreeReport.Lost> all() {
+    synchronized List<LostMember> all() {
         return lostSince.entrySet().stream()
                 .sorted(Map.Entry.comparingByKey())
-                .map(lost -> new TreeReport.Lost(
+                .map(lost -> new LostMember(
                         lost.getKey(),
                         lost.getValue().truncatedTo(ChronoUnit.SECONDS).toString()))
                 .toList();

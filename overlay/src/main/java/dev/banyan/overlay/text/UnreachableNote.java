@@ -1,6 +1,5 @@
-package dev.banyan.server.admin.json;
+package dev.banyan.overlay.text;
 
-import dev.banyan.overlay.text.NameList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;

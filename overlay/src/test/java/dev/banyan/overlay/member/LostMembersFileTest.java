@@ -1,8 +1,7 @@
-package dev.banyan.server.daemon;
+package dev.banyan.overlay.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.banyan.server.admin.json.TreeReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,19 +14,21 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LostMembersFileTest {
-    private static final List<TreeReport.Lost> B = List.of(new TreeReport.Lost("b", "1970-01-01T00:00:10Z"));
+    private static final List<LostMember> B = List.of(new LostMember("b", "1970-01-01T00:00:10Z"));
 
     @TempDir
     Path state;
 
+    private LostMembersFile file;
+
     private LostMembers restart() {
-        LostMembersFile file = new LostMembersFile(state, "g");
-        return new LostMembers(file.read(), file::write);
+        file = new LostMembersFile(state, "g", "g");
+        return new LostMembers(file.read());
     }
 
-    private static void failB(LostMembers lost) {
+    private void failB(LostMembers lost) {
         lost.observeTable(Instant.ofEpochSecond(10), List.of("b"), Set.of());
-        lost.save();
+        file.write(lost.all());
     }
 
     @Test
@@ -37,14 +38,14 @@ class LostMembersFileTest {
         assertThat(second.all()).isEqualTo(B);
 
         second.observeTable(Instant.ofEpochSecond(20), List.of(), Set.of("b"));
-        second.save();
+        file.write(second.all());
         assertThat(restart().all()).isEmpty();
     }
 
     @Test
     void theStateDirectoryOfAnEarlierReleaseOpensUnchanged() {
         LostMembers lost = restart();
-        lost.save();
+        file.write(lost.all());
         assertThat(lost.all()).isEmpty();
         assertThat(state).isEmptyDirectory();
     }
@@ -54,7 +55,7 @@ class LostMembersFileTest {
         Files.writeString(state.resolve("unreachable"), """
                 {"format":1,"group":"g","members":[{"name":"b","since":"1970-01-01T00:00:10Z"}]}""");
         assertThat(restart().all()).isEqualTo(B);
-        assertThat(new LostMembersFile(state, "other").read()).isEmpty();
+        assertThat(new LostMembersFile(state, "other", "other").read()).isEmpty();
     }
 
     @ParameterizedTest
@@ -77,8 +78,26 @@ class LostMembersFileTest {
     }
 
     @Test
+    void aDamagedFileIsDeletedAndALaterFormatIsKept() throws IOException {
+        Path path = Files.writeString(state.resolve("unreachable"), "{");
+        restart();
+        assertThat(path).doesNotExist();
+
+        Files.writeString(path, "{\"format\":2}");
+        restart();
+        assertThat(path).exists();
+    }
+
+    @Test
+    void eachGroupOfANodeHasItsOwnFile() {
+        new LostMembersFile(state, "other", "g").write(B);
+        assertThat(state.resolve("unreachable")).doesNotExist();
+        assertThat(new LostMembersFile(state, "other", "g").read()).isEqualTo(B);
+    }
+
+    @Test
     void nothingIsWrittenAfterClosing() {
-        LostMembersFile file = new LostMembersFile(state, "g");
+        file = new LostMembersFile(state, "g", "g");
         file.close(B);
         file.write(List.of());
         assertThat(restart().all()).isEqualTo(B);

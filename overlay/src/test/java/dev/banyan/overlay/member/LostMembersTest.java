@@ -1,16 +1,15 @@
-package dev.banyan.server.daemon;
+package dev.banyan.overlay.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.ClusterView;
-import dev.banyan.server.admin.json.TreeReport;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LostMembersTest {
-    private final LostMembers lost = new LostMembers(List.of(), members -> {});
+    private final LostMembers lost = new LostMembers(List.of());
 
     private static ClusterView.Member member(String name, String status, boolean reachable) {
         return new ClusterView.Member(name, name + ":7350", status, reachable);
@@ -30,7 +29,7 @@ class LostMembersTest {
         loseB();
         observe(70, List.of(), member("b", "Down", false));
         observe(86_000, List.of());
-        assertThat(lost.all()).containsExactly(new TreeReport.Lost("b", "1970-01-01T00:00:10Z"));
+        assertThat(lost.all()).containsExactly(new LostMember("b", "1970-01-01T00:00:10Z"));
         observe(87_000, List.of());
         assertThat(lost.all()).isEmpty();
     }
@@ -40,7 +39,7 @@ class LostMembersTest {
         lost.observeTable(Instant.ofEpochSecond(10), List.of("e"), Set.of("a"));
         lost.observeTable(Instant.ofEpochSecond(500), List.of(), Set.of("a"));
         observe(500, List.of("a"), member("a", "Up", true));
-        assertThat(lost.all()).containsExactly(new TreeReport.Lost("e", "1970-01-01T00:00:10Z"));
+        assertThat(lost.all()).containsExactly(new LostMember("e", "1970-01-01T00:00:10Z"));
 
         lost.observeTable(Instant.ofEpochSecond(600), List.of(), Set.of("a", "e"));
         assertThat(lost.all()).isEmpty();

@@ -1,8 +1,7 @@
-package dev.banyan.server.daemon;
+package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.release.store.JsonFile;
 import dev.banyan.overlay.warning.WarningBackoff;
-import dev.banyan.server.admin.json.TreeReport;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,39 +22,49 @@ final class LostMembersFile {
     private final Path file;
     private final String group;
     private final WarningBackoff warnings = new WarningBackoff();
-    private List<TreeReport.Lost> stored = List.of();
+    private volatile List<LostMember> stored = List.of();
     private boolean closed;
 
-    record Content(int format, String group, List<TreeReport.Lost> members) {
+    record Content(int format, String group, List<LostMember> members) {
         Content {
-            for (TreeReport.Lost member : members) {
+            for (LostMember member : members) {
                 Objects.requireNonNull(member.name(), "name");
                 var unused = Instant.parse(member.since());
             }
         }
     }
 
-    LostMembersFile(Path stateDirectory, String group) {
-        this.file = stateDirectory.resolve("unreachable");
+    /** @param mainGroup the value of {@code banyan.group}; each other group has a file of its own */
+    LostMembersFile(Path stateDirectory, String group, String mainGroup) {
+        this.file = stateDirectory.resolve(group.equals(mainGroup) ? "unreachable" : "unreachable-" + group);
         this.group = group;
     }
 
-    /** Returns no members if the file is missing or unreadable, or belongs to another group. */
-    synchronized List<TreeReport.Lost> read() {
+    /** Returns no members if the file is missing or unreadable, or belongs to another group. Deletes a damaged file. */
+    synchronized List<LostMember> read() {
         if (Files.exists(file)) {
             try {
                 Content content = JsonFile.read(file, Content.class, FORMAT);
                 stored = group.equals(content.group()) ? content.members() : List.of();
             } catch (IOException e) {
-                LOG.warn("ignoring {}, which is safe to delete: {}", file, e.getMessage());
+                if (JsonFile.isDamage(e) && file.toFile().delete()) {
+                    LOG.warn("deleted the damaged file {}: {}", file, e.getMessage());
+                } else {
+                    LOG.warn("ignoring {}, which is safe to delete: {}", file, e.getMessage());
+                }
             }
         }
         return stored;
     }
 
+    /** Whether exactly these members are stored. Does not block. */
+    boolean contains(List<LostMember> members) {
+        return members.equals(stored);
+    }
+
     /** Does nothing if the members are unchanged. */
-    synchronized void write(List<TreeReport.Lost> members) {
-        if (closed || members.equals(stored)) {
+    synchronized void write(List<LostMember> members) {
+        if (closed || contains(members)) {
             return;
         }
         try {
@@ -69,8 +78,13 @@ final class LostMembersFile {
     }
 
     /** Writes for the last time, before the node releases its state directory. */
-    synchronized void close(List<TreeReport.Lost> members) {
+    synchronized void close(List<LostMember> members) {
         write(members);
+        closed = true;
+    }
+
+    /** Waits for a running write, and ignores later ones. */
+    synchronized void abandon() {
         closed = true;
     }
 }

@@ -1,0 +1,101 @@
+package dev.banyan.overlay.member;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Instant;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+
+/**
+ * Tracks and stores a group's {@link LostMembers}, for the warnings of transfers, deployments and pushed images. The cluster and the member table
+ * forget a failed member after about a minute, so the node polls both. Thread-safe; only the constructor, {@link #close} and
+ * {@link #abandon} block.
+ */
+public final class UnreachableMembers {
+    private final MemberList members;
+    private final boolean isEdge;
+    private final DiskPool disk;
+    /** Empty without a state directory. */
+    private final Optional<LostMembersFile> file;
+
+    private final LostMembers lost;
+    /** Limits the queued and running writes to one, which also keeps them in order. */
+    private final AtomicBoolean saving = new AtomicBoolean();
+
+    UnreachableMembers(String group, MemberList members, boolean isEdge, NodeServices services) {
+        this.members = members;
+        this.isEdge = isEdge;
+        this.disk = services.disk();
+        this.file =
+                services.stateDirectory().map(directory -> new LostMembersFile(directory, group, services.mainGroup()));
+        this.lost = new LostMembers(file.map(LostMembersFile::read).orElse(List.of()));
+    }
+
+    /** The sorted names of the members that failed in the last 24 hours and are no longer in the group. */
+    public List<String> names() {
+        return lost.names().stream()
+                .filter(name -> !members.names().contains(name))
+                .toList();
+    }
+
+    /** The members that failed in the last 24 hours, sorted by name. Unlike {@link #names}, includes those that the group still lists. */
+    public List<LostMember> all() {
+        return lost.all();
+    }
+
+    /** Records failed and returned core nodes. Only for a core node. */
+    public void observeCluster(ClusterView cluster) {
+        lost.observe(Instant.now(), cluster.members(), members.names());
+        save();
+    }
+
+    /** Records the failed and returned members that are not in this node's cluster. */
+    public void observeTable() {
+        if (!lost.isEmpty() || members.hasVanished()) {
+            lost.observeTable(Instant.now(), outsideCluster(members.vanished()), outsideCluster(members.all()));
+        }
+        save();
+    }
+
+    private Set<String> outsideCluster(List<NodeId> nodes) {
+        return nodes.stream()
+                .filter(member -> isEdge || member.isEdge())
+                .map(NodeId::name)
+                .collect(Collectors.toCollection(LinkedHashSet::new));
+    }
+
+    /** The next observation repeats a write that is skipped or fails. */
+    private void save() {
+        if (file.isEmpty() || file.get().contains(lost.all()) || !saving.compareAndSet(false, true)) {
+            return;
+        }
+        boolean accepted = disk.offer(() -> {
+            try {
+                file.get().write(lost.all());
+            } finally {
+                saving.set(false);
+            }
+        });
+        if (!accepted) {
+            saving.set(false);
+        }
+    }
+
+    /** Stores the list for the last time. Call before the node closes its links, which makes all members unreachable. */
+    public void close() {
+        file.ifPresent(stored -> {
+            observeTable();
+            stored.close(lost.all());
+        });
+    }
+
+    /** Stops storing the list, without a last write. */
+    public void abandon() {
+        file.ifPresent(LostMembersFile::abandon);
+    }
+}

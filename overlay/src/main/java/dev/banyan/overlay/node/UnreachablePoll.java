@@ -1,0 +1,41 @@
+package dev.banyan.overlay.node;
+
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.member.UnreachableMembers;
+import dev.banyan.overlay.node.control.ControlPlane;
+import java.util.Collection;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/** Periodically updates the {@link UnreachableMembers} of a node's groups, on the node's timer. */
+final class UnreachablePoll {
+    private static final int CORE_PERIOD_SECONDS = 2;
+    /** Well within banyan.state.grace, and rare enough for an idle edge node. */
+    private static final int EDGE_PERIOD_SECONDS = 15;
+
+    private UnreachablePoll() {}
+
+    /**
+     * Polls until the timer is shut down.
+     *
+     * @param groups a live view
+     */
+    static void start(
+            ScheduledExecutorService timer, boolean isEdge, ControlPlane control, Collection<GroupMember> groups) {
+        Runnable poll = () -> {
+            joined(groups).forEach(UnreachableMembers::observeTable);
+            if (!isEdge) {
+                control.view()
+                        .thenAcceptAsync(
+                                cluster -> joined(groups).forEach(members -> members.observeCluster(cluster)), timer);
+            }
+        };
+        int seconds = isEdge ? EDGE_PERIOD_SECONDS : CORE_PERIOD_SECONDS;
+        var unused = timer.scheduleWithFixedDelay(poll, seconds, seconds, TimeUnit.SECONDS);
+    }
+
+    private static Stream<UnreachableMembers> joined(Collection<GroupMember> groups) {
+        return groups.stream().filter(group -> !group.lifecycle().isLeft()).map(GroupMember::unreachable);
+    }
+}

@@ -1,0 +1,108 @@
+package dev.banyan.overlay.node;
+
+import static dev.banyan.overlay.Patience.SOON;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.banyan.overlay.Await;
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.Group;
+import dev.banyan.overlay.Overlay;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.member.GroupMember;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The Java API names failed members that a transfer or a deployment omits. */
+@Tag("long")
+class UnreachableWarningsTest {
+    private static final String WARNING = "unreachable and not counted: edge; ";
+    private static final String REPEAT = WARNING + "if they need the content, repeat the command when they return";
+    private static final String CATCH_UP = WARNING + "targets catch up when they return";
+
+    @TempDir
+    Path directory;
+
+    private Overlay startSource(Nodes nodes) {
+        return nodes.start("source", settings -> settings.withStateDirectory(directory.resolve("state")));
+    }
+
+    private void startEdge(Nodes nodes, String name) {
+        nodes.start(
+                name,
+                settings -> settings.withSeeds(List.of())
+                        .withEdgeSeeds(List.of(nodes.node("source").dataAddress()))
+                        .withStateDirectory(directory.resolve("state-" + name))
+                        .withReceiveDirectory(directory.resolve("received-" + name))
+                        .with("banyan.deploy.from", List.of("source")));
+    }
+
+    /** Closes the source as soon as it notices the failure, which is usually before its next poll. */
+    private void failEdgeAndCloseSource() {
+        try (Nodes nodes = new Nodes(directory)) {
+            Overlay source = startSource(nodes);
+            startEdge(nodes, "edge");
+            Group group = nodes.party("g").at("source");
+            await().until(() -> group.members().size() == 2);
+            nodes.node("edge").crash();
+            await().until(() -> group.members().size() == 1);
+            source.close();
+        }
+    }
+
+    @Test
+    void aFailedMemberIsNamedAfterARestartUntilItReturns() throws Exception {
+        failEdgeAndCloseSource();
+        try (Nodes nodes = new Nodes(directory)) {
+            startSource(nodes);
+            startEdge(nodes, "web");
+            Nodes.Party party = nodes.party("g");
+            Group group = party.at("source");
+            await().until(() -> group.members().size() == 2);
+            Path file = nodes.file("file", 100);
+
+            assertThat(group.send(file).notes()).containsExactly(REPEAT);
+            assertThat(group.send(file, SendOptions.defaults().withReceivers(List.of("web")))
+                            .notes())
+                    .isEmpty();
+
+            Deployments deployments = group.deployments();
+            assertThat(Await.result(deployments.plan(file, "app", DeployOptions.defaults()), SOON)
+                            .notes())
+                    .containsExactly(CATCH_UP);
+            DeploymentStatus started = Await.result(deployments.deploy(file, "app", DeployOptions.defaults()), SOON);
+            assertThat(List.of(
+                            started,
+                            Await.result(deployments.completion(started), SOON),
+                            Await.result(deployments.status("app"), SOON),
+                            Await.result(deployments.list(), SOON).get(0)))
+                    .allSatisfy(status -> assertThat(status.notes()).containsExactly(CATCH_UP));
+
+            startEdge(nodes, "edge");
+            party.add("edge");
+            await().untilAsserted(() -> assertThat(directory.resolve("state/unreachable-g"))
+                    .content()
+                    .doesNotContain("edge"));
+            assertThat(group.send(file).notes()).isEmpty();
+        }
+    }
+
+    @Test
+    void aFailedCoreNodeIsNamed() throws Exception {
+        try (Nodes nodes = new Nodes(directory).startAll(List.of("a", "b"), settings -> settings)) {
+            GroupMember group = (GroupMember) nodes.party("g").at("a");
+            nodes.node("b").crash();
+            await().until(() -> !group.unreachable().names().isEmpty());
+
+            assertThat(group.send(nodes.file("file", 100)).notes())
+                    .singleElement()
+                    .asString()
+                    .startsWith("unreachable and not counted: b;");
+        }
+    }
+}
