@@ -5,7 +5,7 @@ import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.MetricsSettings;
 import dev.banyan.server.issuer.IssuerSettings;
-import dev.banyan.server.mirror.MirrorSettings;
+import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.tree.config.Section;
 
 /** The settings that only a standalone node reads. The library accepts their keys but does not validate their values. */

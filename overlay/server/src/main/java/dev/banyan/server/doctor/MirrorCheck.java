@@ -1,10 +1,10 @@
 package dev.banyan.server.doctor;
 
-import dev.banyan.server.mirror.MirrorProbe;
-import dev.banyan.server.mirror.MirrorSettings;
-import dev.banyan.server.mirror.RuntimeSurvey;
-import dev.banyan.server.mirror.RuntimeSurvey.Kind;
-import dev.banyan.server.mirror.RuntimeSurvey.Observation;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.registry.MirrorProbe;
+import dev.banyan.server.mirror.setup.RuntimeSurvey;
+import dev.banyan.server.mirror.setup.RuntimeSurvey.Kind;
+import dev.banyan.server.mirror.setup.RuntimeSurvey.Observation;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

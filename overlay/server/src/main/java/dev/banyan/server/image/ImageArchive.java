@@ -3,7 +3,7 @@ package dev.banyan.server.image;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.text.NameList;
-import dev.banyan.server.mirror.PushedName;
+import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

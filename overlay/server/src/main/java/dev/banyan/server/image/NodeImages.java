@@ -11,7 +11,7 @@ import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
-import dev.banyan.server.mirror.PushedName;
+import dev.banyan.server.mirror.pushed.PushedName;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;

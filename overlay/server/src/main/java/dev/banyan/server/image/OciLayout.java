@@ -1,7 +1,7 @@
 package dev.banyan.server.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.banyan.server.mirror.ManifestTypes;
+import dev.banyan.server.mirror.oci.ManifestTypes;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -3,7 +3,7 @@ package dev.banyan.server.image;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.server.mirror.ManifestTypes;
+import dev.banyan.server.mirror.oci.ManifestTypes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,5 @@
 package dev.banyan.server.mirror;
 
-import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ServedImage;
 import dev.banyan.overlay.fetch.FetchRequests;
@@ -8,6 +7,12 @@ import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.http.HttpLimits;
 import dev.banyan.server.http.HttpServer;
+import dev.banyan.server.mirror.common.StoredResponses;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.http.HttpMirror;
+import dev.banyan.server.mirror.pushed.PushedRegistry;
+import dev.banyan.server.mirror.registry.RegistryMirror;
+import dev.banyan.server.mirror.setup.RegistryCertificates;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -15,10 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -52,49 +53,29 @@ public final class MirrorServer implements AutoCloseable {
             FetchResources origins,
             Function<String, List<ServedImage>> pushed) {
         StoredResponses stored = new StoredResponses(group);
-        Function<String, CompletionStage<FetchedContent>> kept =
-                key -> group.get().cached(key);
-        Function<Registry, RegistryClient> newClient = registry -> {
-            Duration lifetime = settings.withoutOrigin() ? Duration.ZERO : settings.publicMaxAge();
-            PublicImages images = new PublicImages(registry, lifetime, settings.publicTags(), origins, stored, kept);
-            GroupDownloads checked = new CheckedDownloads(GroupDownloads.of(group), origins, images);
-            return new RegistryClient(
-                    registry, origins, checked, images, origins.settings().reuseAuthorization());
-        };
-        MirrorServer mirror = start(settings, newClient, kept, origins, pushed);
+        origins.useRegistryTls(RegistryCertificates.from(settings));
+        MirrorServer mirror = settings.isOn()
+                ? start(
+                        settings.allPorts(),
+                        RegistryMirror.of(settings, group, origins, stored, new PushedRegistry(settings, pushed)))
+                : new MirrorServer();
         if (!settings.http().isEmpty()) {
             mirror.listen(
                     "banyan-http-mirror",
                     settings.http().keySet(),
-                    port -> new HttpMirrorHandler(
-                            Objects.requireNonNull(settings.http().get(port)),
-                            new MirrorLinks(settings.http(), port),
-                            origins,
-                            group,
-                            stored,
-                            new OriginWait(origins.blocking())));
+                    new HttpMirror(settings, group, origins, stored)::handler);
         }
         return mirror;
     }
 
-    /** @param kept finds cached content by key in the group, without contacting its origin */
-    static MirrorServer start(
-            MirrorSettings settings,
-            Function<Registry, RegistryClient> newClient,
-            Function<String, CompletionStage<FetchedContent>> kept,
-            FetchResources origins,
-            Function<String, List<ServedImage>> pushed) {
+    /**
+     * Starts only a registry mirror.
+     *
+     * @throws OverlayException if a port cannot be bound
+     */
+    public static MirrorServer start(Collection<Integer> ports, RegistryMirror registries) {
         MirrorServer mirror = new MirrorServer();
-        origins.useRegistryTls(settings.tls());
-        if (settings.isOn()) {
-            Tags tags = new Tags(settings.withoutOrigin(), kept, origins);
-            Map<Registry, RegistryClient> known = new ConcurrentHashMap<>();
-            Function<Registry, RegistryClient> clients = registry -> known.computeIfAbsent(registry, newClient);
-            mirror.listen(
-                    "banyan-mirror",
-                    settings.allPorts(),
-                    port -> new MirrorHandler(settings, port, clients, tags, new PushedRegistry(settings, pushed)));
-        }
+        mirror.listen("banyan-mirror", ports, registries::handler);
         return mirror;
     }
 

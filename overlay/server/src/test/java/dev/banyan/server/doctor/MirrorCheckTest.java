@@ -3,10 +3,10 @@ package dev.banyan.server.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.typesafe.config.ConfigFactory;
-import dev.banyan.server.mirror.ContainerdSetup;
-import dev.banyan.server.mirror.MirrorProbe;
-import dev.banyan.server.mirror.MirrorSettings;
-import dev.banyan.server.mirror.RuntimeSurvey;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.registry.MirrorProbe;
+import dev.banyan.server.mirror.setup.ContainerdSetup;
+import dev.banyan.server.mirror.setup.RuntimeSurvey;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.net.InetAddress;

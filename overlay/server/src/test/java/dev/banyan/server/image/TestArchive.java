@@ -1,7 +1,7 @@
 package dev.banyan.server.image;
 
 import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.server.mirror.Platform;
+import dev.banyan.server.mirror.oci.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;

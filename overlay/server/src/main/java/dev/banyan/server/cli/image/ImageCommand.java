@@ -6,7 +6,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.ImageClient;
 import dev.banyan.server.cli.options.NodeOptions;
-import dev.banyan.server.mirror.PushedName;
+import dev.banyan.server.mirror.pushed.PushedName;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;

@@ -10,7 +10,8 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;
 import dev.banyan.server.cli.text.ShellWord;
-import dev.banyan.server.mirror.MirrorSettings;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.setup.RegistryCertificates;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -138,7 +139,7 @@ public final class NodeOptions {
     public OriginSettings originSettings() {
         Section banyan = Section.at(settings().config(), "banyan");
         return OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory"))
-                .withTls(MirrorSettings.from(banyan.section("mirror")).tls());
+                .withTls(RegistryCertificates.from(MirrorSettings.from(banyan.section("mirror"))));
     }
 
     /** Returns a client for the node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */

@@ -1,0 +1,112 @@
+package dev.banyan.server.mirror.common;
+
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+/**
+ * How long a shared cache may use a response without its origin (RFC 9111; RFC 5861, 4). Times are milliseconds since the epoch.
+ *
+ * @param generatedMillis when the response had the age 0
+ * @param staleMillis when it becomes stale
+ * @param expiryMillis from when it must not be used even during an outage
+ */
+public record Freshness(long generatedMillis, long staleMillis, long expiryMillis) {
+    private static final Pattern SECONDS = Pattern.compile("\\d{1,12}");
+
+    public static final Freshness UNUSABLE = new Freshness(0, 0, 0);
+
+    private static final List<String> PROHIBITING = List.of("no-store", "private", "no-cache");
+    private static final List<String> REVALIDATING = List.of("must-revalidate", "proxy-revalidate", "s-maxage");
+
+    /** RFC 9110, 15.1. A 304 counts like the response that it confirms. */
+    private static final List<Integer> CACHEABLE_BY_DEFAULT = List.of(200, 203, 206, 301, 304, 308, 404, 410);
+
+    private record ParsedDate(String text, Optional<Instant> date) {}
+
+    /** The responses of one second have the same date, and parsing it is the most expensive step here. */
+    private static volatile ParsedDate lastDate = new ParsedDate("", Optional.empty());
+
+    /** The strictest limits of a response and of the redirects that led to it. */
+    public static Freshness of(List<ResponseHead> chain, long nowMillis) {
+        return chain.stream()
+                .map(response -> of(response, nowMillis))
+                .reduce((one, other) -> new Freshness(
+                        Math.min(one.generatedMillis, other.generatedMillis),
+                        Math.min(one.staleMillis, other.staleMillis),
+                        Math.min(one.expiryMillis, other.expiryMillis)))
+                .orElse(UNUSABLE);
+    }
+
+    private static Freshness of(ResponseHead response, long nowMillis) {
+        Map<String, Long> directives = new TreeMap<>();
+        for (String directive : response.elements("Cache-Control")) {
+            String[] parts = directive.split("=", 2);
+            directives.merge(parts[0].strip(), parts.length > 1 ? millis(parts[1]) : 0, Math::min);
+        }
+        long date = response.header("Date")
+                .flatMap(Freshness::parseDate)
+                .map(Instant::toEpochMilli)
+                .orElse(nowMillis);
+        Optional<Long> lifetime = Optional.ofNullable(directives.get("s-maxage"))
+                .or(() -> Optional.ofNullable(directives.get("max-age")))
+                .or(() -> response.header("Expires")
+                        .map(text -> response.date("Expires")
+                                        .map(Instant::toEpochMilli)
+                                        .orElse(date)
+                                - date));
+        boolean isCacheable = lifetime.isPresent()
+                || directives.containsKey("public")
+                || CACHEABLE_BY_DEFAULT.contains(response.status());
+        if (!isCacheable
+                || PROHIBITING.stream().anyMatch(directives::containsKey)
+                || (directives.isEmpty() && response.elements("Pragma").contains("no-cache"))
+                || response.elements("Vary").contains("*")) {
+            return UNUSABLE;
+        }
+        long generated =
+                Math.min(date, nowMillis - millis(response.header("Age").orElse("")));
+        long stale = generated + lifetime.orElse(0L);
+        long expiry = REVALIDATING.stream().anyMatch(directives::containsKey)
+                ? stale
+                : Optional.ofNullable(directives.get("stale-if-error"))
+                        .map(grace -> stale + grace)
+                        .orElse(Long.MAX_VALUE);
+        return new Freshness(generated, stale, expiry);
+    }
+
+    private static Optional<Instant> parseDate(String text) {
+        ParsedDate parsed = lastDate;
+        if (!parsed.text().equals(text)) {
+            parsed = new ParsedDate(text, ResponseHead.parseDate(text));
+            lastDate = parsed;
+        }
+        return parsed.date();
+    }
+
+    /** An invalid number of seconds counts as 0. */
+    private static long millis(String seconds) {
+        String digits = seconds.replace("\"", "").strip();
+        return SECONDS.matcher(digits).matches() ? TimeUnit.SECONDS.toMillis(Long.parseLong(digits)) : 0;
+    }
+
+    /** Whether the response may be used without validation. */
+    public boolean isFreshAt(long nowMillis) {
+        return nowMillis < staleMillis;
+    }
+
+    /** Whether the response may be used during an outage. */
+    public boolean isUsableAt(long nowMillis) {
+        return nowMillis < expiryMillis;
+    }
+
+    /** The value of an {@code Age} header. */
+    public long ageSeconds(long nowMillis) {
+        return TimeUnit.MILLISECONDS.toSeconds(Math.max(0, nowMillis - generatedMillis));
+    }
+}

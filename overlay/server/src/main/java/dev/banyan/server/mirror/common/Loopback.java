@@ -1,0 +1,32 @@
+package dev.banyan.server.mirror.common;
+
+import dev.banyan.server.http.HttpExchange;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/** Checks of the addresses and senders of requests to a mirror, which serves only the clients on its own machine. */
+public final class Loopback {
+    private static final Pattern AUTHORITY = Pattern.compile("(?i)(localhost|127(\\.\\d{1,3}){3}|\\[::1])(:\\d+)?");
+
+    private Loopback() {}
+
+    /** Whether the {@code Host} header is a loopback address. Requiring this prevents DNS rebinding. */
+    public static boolean isHostOf(HttpExchange exchange) {
+        return matches(exchange.header("Host").orElse(""));
+    }
+
+    /** Whether a host and port denote this port of the node. */
+    public static boolean isAt(int port, String authority) {
+        return authority.equals("localhost:" + port) || authority.equals("127.0.0.1:" + port);
+    }
+
+    /** Whether a host, with or without a port, is a loopback address. */
+    public static boolean matches(String authority) {
+        return AUTHORITY.matcher(authority).matches();
+    }
+
+    /** Whether a node sent the request, which indicates a request loop. */
+    public static boolean isFromNode(HttpExchange exchange) {
+        return exchange.header("User-Agent").equals(Optional.of("banyan"));
+    }
+}

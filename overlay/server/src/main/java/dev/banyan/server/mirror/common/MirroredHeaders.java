@@ -1,0 +1,135 @@
+package dev.banyan.server.mirror.common;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.server.http.HttpExchange;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Selects the header fields that pass a mirror. Cookies and the Xet fields of the Hugging Face Hub do not. */
+public final class MirroredHeaders {
+    /** The response header that reports where the node got the content. */
+    public static final String SOURCE = "Banyan-From";
+
+    public static final String VIA = "1.1 banyan";
+
+    public static final List<String> CONDITIONS =
+            List.of("If-None-Match", "If-Modified-Since", "If-Match", "If-Unmodified-Since", "Cache-Control", "Pragma");
+
+    public static final List<String> RANGE = List.of("Range", "If-Range");
+
+    /** Any other request field may authorize the client or select the content. */
+    private static final Pattern NOT_SELECTORS = Pattern.compile(
+            String.join(
+                    "|",
+                    // Of the connection.
+                    "host|connection|keep-alive|te|trailer|transfer-encoding|upgrade|http2-settings|expect|proxy-.*",
+                    // Forwarded separately.
+                    "range|if-.*|cache-control|pragma|accept-encoding|via|content-.*",
+                    // They could change the method, the target or the client's address.
+                    "forwarded|x-forwarded-.*|x-real-ip|x-original-.*|x-rewrite-url|x-(http-)?method(-override)?",
+                    // They describe the client, and would prevent sharing.
+                    "cookie|user-agent|referer|origin|from|date|dnt|priority|sec-.*|upgrade-insecure-requests",
+                    "accept-(language|charset)|want-.*|cache-store|expires",
+                    "npm-(auth-type|command|in-ci|scope|session)|pacote-.*|x-fetch-attempts|x-hf-download-counter",
+                    "x-request-id|x-amzn-trace-id|traceparent|tracestate|baggage|b3|x-b3-.*|sentry-trace|x-datadog-.*"),
+            Pattern.CASE_INSENSITIVE);
+
+    private static final Pattern GZIP = Pattern.compile("(?i)(^|,)\\s*gzip\\s*($|,|;\\s*q=[0.]*[1-9])");
+
+    private static final List<String> OF_CONTENT = List.of(
+            "Content-Type",
+            "Content-Encoding",
+            "Content-Disposition",
+            "Content-Language",
+            "Accept-Ranges",
+            "ETag",
+            "Last-Modified",
+            "Date",
+            "Vary",
+            "Via",
+            "Link",
+            "Retry-After",
+            "X-Checksum-Sha1",
+            "X-Checksum-Sha256",
+            "X-Checksum-Md5",
+            "X-PyPI-Last-Serial",
+            "Npm-Notice");
+
+    /** The target of a redirect must not ask for credentials, or make the requested URL cacheable. */
+    private static final List<String> OF_ORIGIN =
+            List.of("WWW-Authenticate", "Cache-Control", "Age", "Expires", "RateLimit", "RateLimit-Policy");
+
+    /** A hub sends these with its redirect, and the origin may itself redirect to the hub. */
+    private static final List<String> OF_HUB = List.of(
+            "X-Repo-Commit",
+            "X-Linked-Etag",
+            "X-Linked-Size",
+            "X-Error-Code",
+            "X-Error-Message",
+            "X-HF-Warning",
+            "X-Request-Id",
+            "X-Amzn-Trace-Id",
+            "X-Amz-Cf-Id");
+
+    private MirroredHeaders() {}
+
+    /** Returns the request fields that may authorize the client or select the content. */
+    public static Map<String, String> selectors(HttpExchange exchange) {
+        Map<String, String> selectors = ofRequest(
+                exchange,
+                exchange.headerNames().stream()
+                        .filter(NOT_SELECTORS.asMatchPredicate().negate())
+                        .toList());
+        for (String name : String.join(",", exchange.headers("Connection")).split(",", -1)) {
+            selectors.remove(name.strip());
+        }
+        // The node sends this by default. As a selector, it could give the file another cache key than a preload has.
+        selectors.remove("Accept", "*/*");
+        return selectors;
+    }
+
+    /** Returns a mutable map of these request fields. */
+    public static Map<String, String> ofRequest(HttpExchange exchange, List<String> names) {
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        for (String name : names) {
+            List<String> lines = exchange.headers(name);
+            if (!lines.isEmpty()) {
+                headers.put(name, String.join(", ", lines));
+            }
+        }
+        return headers;
+    }
+
+    /** Returns whether the request has a cache directive. */
+    public static boolean demands(HttpExchange exchange, String directive) {
+        return Stream.of("Cache-Control", "Pragma")
+                .flatMap(name -> exchange.headers(name).stream())
+                .anyMatch(line -> line.toLowerCase(Locale.ROOT).contains(directive));
+    }
+
+    /** Returns whether the client accepts a gzip-encoded response. */
+    public static boolean acceptsGzip(HttpExchange exchange) {
+        return exchange.headers("Accept-Encoding").stream().anyMatch(GZIP.asPredicate());
+    }
+
+    /** Returns the status, and the response fields except the length and the range. */
+    public static ResponseHead ofResponse(OriginAnswer answer) {
+        Map<String, List<String>> fields = new TreeMap<>();
+        OF_CONTENT.forEach(name -> fields.put(name, answer.headers(name)));
+        OF_ORIGIN.forEach(name -> fields.put(name, answer.headersOfRequestedServer(name)));
+        OF_HUB.forEach(name -> fields.put(name, answer.headersOfChain(name)));
+        fields.values().removeIf(List::isEmpty);
+        return new ResponseHead(HttpUrl.of(answer.uri()), answer.status(), fields, Map.of());
+    }
+
+    /** Returns the part of an entity tag that weak comparison uses. */
+    public static String opaqueTag(String tag) {
+        return tag.strip().replaceFirst("^W/", "");
+    }
+}

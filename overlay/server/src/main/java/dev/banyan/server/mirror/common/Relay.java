@@ -1,0 +1,66 @@
+package dev.banyan.server.mirror.common;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.http.HttpExchange;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+
+/** Copies a registry's response to a client. */
+public final class Relay {
+    public static final String DIGEST = "Docker-Content-Digest";
+    public static final int BUFFER_BYTES = 128 * 1024;
+
+    /** The header fields that registry clients read. Cookies and connection options are between the node and the registry; the caller decides about challenges. */
+    private static final List<String> FORWARDED = List.of(
+            "Content-Type",
+            "Content-Encoding",
+            "Content-Range",
+            "Accept-Ranges",
+            "ETag",
+            DIGEST,
+            "Retry-After",
+            "RateLimit-Limit",
+            "RateLimit-Remaining",
+            "Warning",
+            "X-Registry-Supports-Signatures",
+            "OCI-Subject",
+            "OCI-Filters-Applied",
+            "Docker-Distribution-Api-Version");
+
+    private Relay() {}
+
+    /**
+     * Sends the status, the forwarded header fields and the body.
+     *
+     * @throws IOException if either connection breaks; the response must then be aborted
+     */
+    public static void send(HttpExchange exchange, OriginAnswer answer) throws IOException {
+        for (String name : FORWARDED) {
+            List<String> values = answer.headers(name);
+            if (!values.isEmpty()) {
+                exchange.responseHeaders().set(name, values);
+            }
+        }
+        sendBody(exchange, answer);
+    }
+
+    /** Like {@link #send}, with the header fields that the caller has set. */
+    static void sendBody(HttpExchange exchange, OriginAnswer answer) throws IOException {
+        exchange.respond(answer.status(), length(answer));
+        if (exchange.isHead()) {
+            return;
+        }
+        try (InputStream body = answer.body()) {
+            byte[] buffer = new byte[BUFFER_BYTES];
+            for (int count = body.read(buffer); count >= 0; count = body.read(buffer)) {
+                exchange.write(buffer, count);
+            }
+        }
+    }
+
+    /** The announced length of the body, or {@link HttpExchange#UNKNOWN_LENGTH}. */
+    public static long length(OriginAnswer answer) {
+        return answer.contentLength().orElse(HttpExchange.UNKNOWN_LENGTH);
+    }
+}

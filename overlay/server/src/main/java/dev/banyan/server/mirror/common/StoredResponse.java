@@ -1,0 +1,101 @@
+package dev.banyan.server.mirror.common;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The origin's last response to a request without credentials. Its cache entry is one line of JSON, followed by the body unless that has an
+ * entry of its own.
+ *
+ * @param url that responded, without its query
+ * @param contentKey the cache key of the body; empty if the body follows
+ */
+public record StoredResponse(
+        int format,
+        long receivedMillis,
+        Freshness freshness,
+        String url,
+        int status,
+        Map<String, List<String>> fields,
+        String contentKey) {
+    public static final int LINE_BYTES_MAX = 32 * 1024;
+
+    private static final int FORMAT = 1;
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+
+    /** Creates the record of a response that was received at this time, in milliseconds since the epoch. */
+    public static StoredResponse of(ResponseHead head, long receivedMillis, Freshness freshness, String contentKey) {
+        return new StoredResponse(
+                FORMAT, receivedMillis, freshness, head.url().toString(), head.status(), head.headers(), contentKey);
+    }
+
+    /** Takes the place of a response that must not be served, so that an older one of another member is not served either. */
+    static StoredResponse tombstone(long receivedMillis) {
+        return new StoredResponse(FORMAT, receivedMillis, Freshness.UNUSABLE, "", 0, Map.of(), "");
+    }
+
+    /**
+     * Parses the first bytes of a cache entry.
+     *
+     * @throws IOException if the bytes are not the start of an entry in this format
+     */
+    public static StoredResponse parse(byte[] start) throws IOException {
+        JsonNode line = JSON.readTree(start, 0, bodyOffset(start));
+        if (line.path("format").asInt() != FORMAT) {
+            throw new IOException("the stored response does not have format " + FORMAT);
+        }
+        return JSON.treeToValue(line, StoredResponse.class);
+    }
+
+    /** Returns the offset of the body, given the first bytes of an entry. */
+    public static int bodyOffset(byte[] start) {
+        return new String(start, StandardCharsets.ISO_8859_1).indexOf('\n') + 1;
+    }
+
+    /** Encodes the cache entry. */
+    public byte[] entry(byte[] body) throws IOException {
+        byte[] line = JSON.writeValueAsBytes(this);
+        return ByteBuffer.allocate(line.length + 1 + body.length)
+                .put(line)
+                .put((byte) '\n')
+                .put(body)
+                .array();
+    }
+
+    /** The status and fields, with the current age. */
+    public ResponseHead headAt(long nowMillis) {
+        Map<String, List<String>> aged = new TreeMap<>(fields);
+        aged.put("Age", List.of(Long.toString(freshness.ageSeconds(nowMillis))));
+        return new ResponseHead(HttpUrl.parse(url), status, aged, Map.of());
+    }
+
+    /** Returns whether a later response, which need not have a body, shows that this one still holds. */
+    public boolean isConfirmedBy(ResponseHead later) {
+        boolean isNotModified = later.status() == Status.NOT_MODIFIED;
+        if (status != (isNotModified || later.status() == Status.PARTIAL_CONTENT ? Status.OK : later.status())) {
+            return false;
+        }
+        ResponseHead head = headAt(receivedMillis);
+        List<String> validators = Stream.of("ETag", "Last-Modified", "X-Linked-Etag")
+                .filter(name -> later.header(name).isPresent())
+                .toList();
+        boolean hasSameRules = later.lines("Cache-Control").isEmpty()
+                || later.elements("Cache-Control").equals(head.elements("Cache-Control"));
+        return hasSameRules
+                && (!validators.isEmpty() || isNotModified || status != Status.OK)
+                && validators.stream()
+                        .allMatch(name -> later.header(name)
+                                .map(MirroredHeaders::opaqueTag)
+                                .equals(head.header(name).map(MirroredHeaders::opaqueTag)));
+    }
+}

@@ -1,0 +1,180 @@
+package dev.banyan.server.mirror.common;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.CacheEntries;
+import dev.banyan.overlay.fetch.FetchRequests;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link StoredResponse}s in a node's cache. A failure to store one never fails a request. Blocking; any thread. */
+public final class StoredResponses {
+    private static final Logger LOG = LoggerFactory.getLogger(StoredResponses.class);
+    private static final String KEY_PREFIX = "response ";
+
+    /** No member requests such a key, so no transfer that this node relays can replace the entry. */
+    private static final String WITHDRAWAL_SUFFIX = " withdrawn";
+
+    /** The cache's limit counts bytes, but the cost of eviction grows with the number of entries. */
+    private static final int COUNT_MAX = 10_000;
+
+    private static final int WRITES_PER_TRIM = 500;
+
+    /** For one body that is stored with its response. */
+    private static final int BODY_BYTES_MAX = 8 << 20;
+
+    /** For all bodies that are being received. */
+    private static final int BUFFERED_BYTES_MAX = 16 << 20;
+
+    private final Supplier<FetchRequests> group;
+    private final Semaphore bufferBytes = new Semaphore(BUFFERED_BYTES_MAX);
+    private long writeCount;
+    private boolean isFailing;
+
+    /** Uses the cache of the current group. */
+    public StoredResponses(Supplier<FetchRequests> group) {
+        this.group = group;
+    }
+
+    /** Returns the cache key of the stored response to a request. */
+    public static String keyOf(OriginRequest request) {
+        String query = request.url().query().map("?"::concat).orElse("");
+        return KEY_PREFIX
+                + Sha256.hex(request.url() + query + "\n" + request.headers().getOrDefault("Accept", ""));
+    }
+
+    /** Returns this node's own entry. */
+    public Optional<StoredResponse> local(OriginRequest request) {
+        return read(request, keyOf(request));
+    }
+
+    /** Makes this node refuse all responses that were received earlier, also those of other members. */
+    public void withdraw(OriginRequest request, long nowMillis) {
+        StoredResponse tombstone = StoredResponse.tombstone(nowMillis);
+        put(request, tombstone, new byte[0]);
+        write(request, keyOf(request) + WITHDRAWAL_SUFFIX, tombstone, new byte[0]);
+    }
+
+    /** Whether {@link #withdraw} has invalidated the response. */
+    public boolean isWithdrawn(OriginRequest request, StoredResponse response) {
+        return read(request, keyOf(request) + WITHDRAWAL_SUFFIX)
+                .filter(withdrawal -> response.receivedMillis() < withdrawal.receivedMillis())
+                .isPresent();
+    }
+
+    private Optional<StoredResponse> read(OriginRequest request, String key) {
+        try {
+            Optional<byte[]> start = new CacheEntries(group.get()).start(key, StoredResponse.LINE_BYTES_MAX);
+            return start.isEmpty() ? Optional.empty() : Optional.of(StoredResponse.parse(start.get()));
+        } catch (IOException | OverlayException e) {
+            LOG.debug("cannot read the stored response of {}", request, e);
+            return Optional.empty();
+        }
+    }
+
+    /** Replaces the entry, unless that is of a later response. */
+    public void put(OriginRequest request, StoredResponse response, byte[] body) {
+        write(request, keyOf(request), response, body);
+    }
+
+    private synchronized void write(OriginRequest request, String key, StoredResponse response, byte[] body) {
+        // An entry from the future, after the clock was set back, must remain replaceable.
+        if (read(request, key)
+                .map(StoredResponse::receivedMillis)
+                .filter(millis -> millis > response.receivedMillis() && millis <= System.currentTimeMillis())
+                .isPresent()) {
+            return;
+        }
+        try {
+            CacheEntries entries = new CacheEntries(group.get());
+            entries.replace(key, "mirror response", response.entry(body));
+            isFailing = false;
+            if (writeCount++ % WRITES_PER_TRIM == 0) {
+                entries.trim(KEY_PREFIX, COUNT_MAX - WRITES_PER_TRIM);
+            }
+        } catch (IOException | OverlayException e) {
+            if (!isFailing) {
+                LOG.warn("cannot store {} for an outage of its origin: {}", request, e.getMessage());
+            }
+            isFailing = true;
+        }
+    }
+
+    /**
+     * Returns the body as a stream that stores the response before it returns the end. The caller closes it.
+     *
+     * @param bytes the length of the body; negative if it is unknown
+     */
+    public InputStream putWhenRead(OriginRequest request, StoredResponse response, InputStream body, long bytes) {
+        if (bytes == 0) {
+            put(request, response, new byte[0]);
+        }
+        return bytes == 0 || bytes > BODY_BYTES_MAX
+                ? body
+                : new Recording(body, bytes, whole -> put(request, response, whole));
+    }
+
+    private final class Recording extends InputStream {
+        private final InputStream body;
+        private final long bytes;
+        private final Consumer<byte[]> store;
+        private @Nullable ByteArrayOutputStream buffer = new ByteArrayOutputStream();
+
+        Recording(InputStream body, long bytes, Consumer<byte[]> store) {
+            this.body = body;
+            this.bytes = bytes;
+            this.store = store;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+        }
+
+        @Override
+        public int read(byte[] into, int offset, int length) throws IOException {
+            int count;
+            try {
+                count = body.read(into, offset, length);
+            } catch (IOException e) {
+                discard();
+                throw e;
+            }
+            ByteArrayOutputStream recorded = buffer;
+            int added = Math.max(0, count);
+            if (recorded == null || recorded.size() + added > BODY_BYTES_MAX || !bufferBytes.tryAcquire(added)) {
+                discard();
+                return count;
+            }
+            recorded.write(into, offset, added);
+            if (bytes < 0 ? count < 0 : recorded.size() == bytes) {
+                store.accept(recorded.toByteArray());
+                discard();
+            }
+            return count;
+        }
+
+        private void discard() {
+            if (buffer != null) {
+                bufferBytes.release(buffer.size());
+                buffer = null;
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            discard();
+            body.close();
+        }
+    }
+}

@@ -1,0 +1,154 @@
+package dev.banyan.server.mirror.config;
+
+import dev.banyan.tree.config.Section;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Settings of {@code banyan.mirror}.
+ *
+ * @param port for clients that name the registry in each request, and for pushed images; 0 for none
+ * @param registries the registries served on that port, by name
+ * @param ports the registries that have a dedicated port, by port
+ * @param withoutOrigin whether cached content and the last known digests of tags are served during a registry outage
+ * @param http the origins of the HTTP mirror, by port
+ * @param pushedNames the registries, namespaces and repositories in which pushed images take precedence
+ * @param hostsDirectory containerd's {@code config_path}, whose certificates the node uses
+ * @param publicMaxAge how long after its last check a public image is served during an outage; zero for never
+ * @param publicTags whether that includes tags, whose records any member can forge
+ */
+public record MirrorSettings(
+        int port,
+        SortedMap<String, Registry> registries,
+        SortedMap<Integer, Registry> ports,
+        boolean withoutOrigin,
+        SortedMap<Integer, MirroredOrigin> http,
+        List<String> pushedNames,
+        Optional<Path> hostsDirectory,
+        Duration publicMaxAge,
+        boolean publicTags) {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorSettings.class);
+
+    private static final int PORT_MAX = 65_535;
+
+    /** Reads and checks the section. */
+    public static MirrorSettings from(Section section) {
+        TreeMap<String, Registry> registries = new TreeMap<>();
+        for (String text : section.texts("registries")) {
+            Registry registry = parse(section, "registries", text, Registry::parse);
+            Registry other = registries.put(registry.name(), registry);
+            if (other != null && !other.base().equals(registry.base())) {
+                LOG.warn(
+                        "banyan.mirror.registries names {} twice; using {}, not {}. Write NAME=URL to distinguish them",
+                        registry.name(),
+                        registry.base(),
+                        other.base());
+            }
+        }
+        SortedMap<Integer, Registry> ports = byPort(section, "ports", "ghcr.io", Registry::parse);
+        // A configuration may reset the section and list only the keys of an earlier release.
+        SortedMap<Integer, MirroredOrigin> http = section.has("http")
+                ? byPort(section, "http", "https://huggingface.co", MirroredOrigin::parse)
+                : new TreeMap<>();
+        int port = section.intBetween(0, PORT_MAX, "port");
+        List<String> pushedNames = section.texts("pushed-names", List.of());
+        for (String name : pushedNames) {
+            if (!name.matches("[a-z0-9_-]+[.:][a-z0-9_.:-]+(/[a-z0-9_.-]+)*")) {
+                throw section.bad(
+                        "pushed-names",
+                        "must list names with their registry and without a tag, such as docker.io/team, but contains '"
+                                + name + "'");
+            }
+        }
+        for (int taken : http.keySet()) {
+            if (taken == port || ports.containsKey(taken)) {
+                throw section.bad("http", "port " + taken + " already serves a registry; choose another port");
+            }
+        }
+        return new MirrorSettings(
+                port,
+                registries,
+                ports,
+                section.flag("serve-without-origin", false),
+                http,
+                pushedNames,
+                section.optionalPath("hosts-directory", ""),
+                section.durationBetween(
+                        Duration.ZERO, Duration.ofDays(365), "public-image-max-age", Duration.ofDays(1)),
+                section.flag("serve-public-tags", false));
+    }
+
+    private static <T> SortedMap<Integer, T> byPort(
+            Section section, String key, String example, Function<String, T> parser) {
+        TreeMap<Integer, T> values = new TreeMap<>();
+        for (Map.Entry<String, String> entry : section.textsByName(key).entrySet()) {
+            String port = entry.getKey();
+            boolean isPort = port.matches("[1-9][0-9]{0,4}") && Integer.parseInt(port) <= PORT_MAX;
+            if (!isPort) {
+                throw section.bad(
+                        key,
+                        "must have port numbers as keys, such as \"5001\" = \"" + example + "\", was '" + port + "'");
+            }
+            values.put(Integer.valueOf(port), parse(section, key, entry.getValue(), parser));
+        }
+        return values;
+    }
+
+    private static <T> T parse(Section section, String key, String text, Function<String, T> parser) {
+        try {
+            return parser.apply(text);
+        } catch (IllegalArgumentException e) {
+            throw section.bad(key, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The registry of that name, if the mirror has it. */
+    public Optional<Registry> registry(String name) {
+        return Stream.concat(registries.values().stream(), ports.values().stream())
+                .filter(registry -> registry.name().equals(name))
+                .findFirst();
+    }
+
+    /** The port dedicated to Docker Hub. */
+    public Optional<Integer> dockerPort() {
+        return ports.entrySet().stream()
+                .filter(entry -> entry.getValue().name().equals(Registry.DOCKER_HUB))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    /** The port at which containerd finds each registry. */
+    public SortedMap<Registry, Integer> containerdPorts() {
+        SortedMap<Registry, Integer> found = new TreeMap<>(Comparator.comparing(Registry::name));
+        if (port > 0) {
+            registries.values().forEach(registry -> found.put(registry, port));
+        }
+        ports.forEach((own, registry) -> found.putIfAbsent(registry, own));
+        return found;
+    }
+
+    /** The ports of the registry mirror. */
+    public List<Integer> allPorts() {
+        List<Integer> all = new ArrayList<>(ports.keySet());
+        if (port > 0) {
+            all.add(port);
+        }
+        return all;
+    }
+
+    /** Whether the registry mirror is enabled. */
+    public boolean isOn() {
+        return !allPorts().isEmpty();
+    }
+}

@@ -1,0 +1,98 @@
+package dev.banyan.server.mirror.http;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * A range that the shared download has not reached. That can take longer than a client waits for a silent connection, so the range's
+ * first bytes are taken from the origin and returned one at a time meanwhile. Used by the handler's thread only.
+ */
+final class AwaitedRange extends InputStream {
+    /** Well below the read timeouts of clients. */
+    static final Duration BYTE_INTERVAL = Duration.ofSeconds(2);
+
+    /** Lasts for two hours. A range must be longer, so that a mismatch can still abort its response. */
+    static final int LEAD_BYTES = 4096;
+
+    /** Requests the first bytes of the range from the origin. */
+    @FunctionalInterface
+    interface Lead {
+        byte[] request() throws IOException;
+    }
+
+    private final InputStream shared;
+    private final Lead origin;
+    private final Duration interval;
+    private final FutureTask<Integer> arrival;
+    private byte[] lead = new byte[0];
+    private int returnedBytes;
+    private boolean hasArrived;
+
+    /** @param content from the start of the range; closing it must end a read */
+    AwaitedRange(InputStream content, Lead origin, Duration interval) {
+        InputStream buffered = new BufferedInputStream(content);
+        this.shared = buffered;
+        this.origin = origin;
+        this.interval = interval;
+        this.arrival = new FutureTask<>(() -> MirroredResponse.peek(buffered, LEAD_BYTES));
+        // One per handler at most. In the node's pool, these waits would starve other requests.
+        Thread thread = new Thread(arrival, "banyan-http-mirror-range");
+        thread.setDaemon(true);
+        thread.start();
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] into, int offset, int length) throws IOException {
+        if (length == 0) {
+            return 0;
+        }
+        if (hasArrived || awaitArrival()) {
+            return shared.read(into, offset, length);
+        }
+        if (returnedBytes == 0) {
+            lead = origin.request();
+        }
+        if (returnedBytes == lead.length) {
+            throw new IOException("the shared download has not reached the range");
+        }
+        into[offset] = lead[returnedBytes++];
+        return 1;
+    }
+
+    private boolean awaitArrival() throws IOException {
+        try {
+            arrival.get(interval.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            return false;
+        } catch (ExecutionException e) {
+            throw new IOException(e.getMessage(), e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node is stopping");
+        }
+        if (!Arrays.equals(shared.readNBytes(returnedBytes), Arrays.copyOf(lead, returnedBytes))) {
+            throw new IOException("the origin's range differs from the shared download");
+        }
+        hasArrived = true;
+        return true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        shared.close();
+    }
+}

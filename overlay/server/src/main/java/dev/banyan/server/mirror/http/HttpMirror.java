@@ -1,0 +1,28 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.fetch.FetchRequests;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.server.http.HttpHandler;
+import dev.banyan.server.mirror.common.StoredResponses;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * The state that all ports of the HTTP mirror share. Thread-safe.
+ *
+ * @param group downloads content through the group
+ */
+public record HttpMirror(
+        MirrorSettings settings, Supplier<FetchRequests> group, FetchResources origins, StoredResponses stored) {
+    /** Returns the handler for one of the configured ports. */
+    public HttpHandler handler(int port) {
+        return new HttpMirrorHandler(
+                Objects.requireNonNull(settings.http().get(port)),
+                new MirrorLinks(settings.http(), port),
+                origins,
+                group,
+                stored,
+                new OriginWait(origins.blocking()));
+    }
+}

@@ -1,0 +1,50 @@
+package dev.banyan.server.mirror.http;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.regex.Pattern;
+
+/** A file listing of the Hugging Face Hub. For an entry with a Xet hash, clients would download from Xet storage and bypass the mirror. */
+final class HubListing {
+    private static final Pattern PATH = Pattern.compile("/api/(models|datasets|spaces|kernels)/.+/tree/");
+    private static final Pattern PATHS_INFO = Pattern.compile(
+            "/api/((models|datasets|spaces|kernels)(/[\\w.-]+){1,2}/paths-info/[^/]+|buckets(/[\\w.-]+){2}/paths-info)");
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+
+    /** Listings are paginated, so this is far more than a page. */
+    private static final int BYTES_MAX = 16 << 20;
+
+    private HubListing() {}
+
+    static boolean isAt(String path) {
+        // Buckets have no storage but Xet.
+        return PATH.matcher(path).lookingAt() || (isQueryAt(path) && !path.startsWith("/api/buckets/"));
+    }
+
+    /** Returns whether a POST to this percent-encoded path only lists files. */
+    static boolean isQueryAt(String path) {
+        return PATHS_INFO.matcher(path).matches();
+    }
+
+    /** @throws IOException if the body is incomplete, too large or not JSON */
+    static byte[] withoutXetHashes(InputStream body) throws IOException {
+        byte[] page = body.readNBytes(BYTES_MAX + 1);
+        if (page.length > BYTES_MAX) {
+            throw new IOException("the file listing exceeds " + BYTES_MAX + " bytes");
+        }
+        JsonNode entries = JSON.readTree(page);
+        if (entries.findValue("xetHash") == null) {
+            return page;
+        }
+        for (JsonNode entry : entries) {
+            if (entry instanceof ObjectNode file) {
+                file.remove("xetHash");
+            }
+        }
+        return JSON.writeValueAsBytes(entries);
+    }
+}

@@ -1,0 +1,42 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.common.Status;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** The Hugging Face Hub's redirect to its CDN. It has all that the hub's client wants of a HEAD request, so that need not wait for the CDN. */
+final class HubRedirect {
+    private HubRedirect() {}
+
+    /** Other clients need the CDN's validators. */
+    static boolean sufficesFor(HttpExchange exchange) {
+        String agent = exchange.header("User-Agent").orElse("");
+        return exchange.isHead() && (agent.contains("hf_hub/") || agent.contains("huggingface_hub/"));
+    }
+
+    static boolean describesFile(ResponseHead response) {
+        return response.status() < Status.BAD_REQUEST
+                && Stream.of("Location", "X-Repo-Commit", "X-Linked-Etag")
+                        .allMatch(name -> response.header(name).isPresent())
+                && response.header("X-Linked-Size").orElse("").matches("\\d{1,18}");
+    }
+
+    /** Responds with the file's metadata in place of the redirect's own. */
+    static void send(OriginAnswer redirect, MirroredResponse response) throws IOException {
+        ResponseHead head = MirroredHeaders.ofResponse(redirect);
+        Map<String, List<String>> fields = new TreeMap<>(head.headers());
+        fields.keySet().removeIf(name -> name.startsWith("Content-") || name.equals("ETag"));
+        response.send(
+                new ResponseHead(head.url(), Status.OK, fields, Map.of()),
+                Long.parseLong(redirect.header("X-Linked-Size").orElseThrow()),
+                InputStream.nullInputStream());
+    }
+}

@@ -1,0 +1,91 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.mirror.config.MirroredOrigin;
+import java.nio.charset.StandardCharsets;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Translates the links in the responses of one port. Only configured origins get a URL on the mirror. Thread-safe. */
+final class MirrorLinks {
+    private static final Logger LOG = LoggerFactory.getLogger(MirrorLinks.class);
+    private static final int REPORTED_SERVERS_MAX = 32;
+    private static final int VERSION_CHARS = 8;
+
+    private final int port;
+
+    /** Each ends with a slash. This port comes first, because the client's login is for this port. */
+    private final Map<Integer, HttpUrl> bases = new LinkedHashMap<>();
+
+    private final String version;
+    private final Set<String> reportedServers = new HashSet<>();
+
+    MirrorLinks(SortedMap<Integer, MirroredOrigin> origins, int port) {
+        this.port = port;
+        origins.entrySet().stream()
+                .sorted(Comparator.comparing(entry -> entry.getKey() != port))
+                .forEachOrdered(entry ->
+                        bases.put(entry.getKey(), HttpUrl.parse(entry.getValue().base() + "/")));
+        this.version = Sha256.hex(bases.toString()).substring(0, VERSION_CHARS);
+    }
+
+    /** Changes with the configuration, so that clients do not keep outdated links. */
+    String version() {
+        return version;
+    }
+
+    /** Resolves a link of a page; empty if the result is not an HTTP URL. */
+    static Optional<HttpUrl> resolve(HttpUrl page, String link) {
+        try {
+            return Optional.of(
+                    page.resolve(new String(link.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1)));
+        } catch (IllegalArgumentException e) {
+            return Optional.empty();
+        }
+    }
+
+    /**
+     * Returns a link as an absolute URL, on the mirror if possible.
+     *
+     * @param host the {@code Host} field of the client's request
+     */
+    String translate(String host, HttpUrl page, String link) {
+        int hash = link.indexOf('#');
+        return resolve(page, link)
+                .filter(url -> hash != 0 && url.credentials().isEmpty())
+                .map(url -> onMirror(host, url).orElseGet(() -> direct(url)) + (hash < 0 ? "" : link.substring(hash)))
+                .orElse(link);
+    }
+
+    /** Returns the mirror's URL for a URL of a configured origin. */
+    Optional<String> onMirror(String host, HttpUrl url) {
+        for (Map.Entry<Integer, HttpUrl> entry : bases.entrySet()) {
+            HttpUrl base = entry.getValue();
+            if (base.sharesCredentialsWith(url) && url.path().startsWith(base.path())) {
+                String server = entry.getKey() == port ? host : "127.0.0.1:" + entry.getKey();
+                return Optional.of(
+                        "http://" + server + url.target().substring(base.path().length() - 1));
+            }
+        }
+        return Optional.empty();
+    }
+
+    private synchronized String direct(HttpUrl url) {
+        if (reportedServers.size() < REPORTED_SERVERS_MAX && reportedServers.add(url.server())) {
+            LOG.warn(
+                    "an index of {} links to {}, which bypasses the mirror; to share such files, add {} to banyan.mirror.http",
+                    bases.get(port),
+                    url,
+                    url.server());
+        }
+        return url.server() + url.target();
+    }
+}

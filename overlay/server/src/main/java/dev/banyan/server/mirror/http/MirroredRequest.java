@@ -1,0 +1,344 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.CacheEntries;
+import dev.banyan.overlay.fetch.FetchResult;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.ByteRange;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.common.Status;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One request to the HTTP mirror. A probe for the first byte, with the client's credentials and preconditions, supplies the response header.
+ * The group supplies the body if it has that same version; otherwise the request is relayed. Used by the handler's thread only.
+ */
+final class MirroredRequest {
+    private static final Logger LOG = LoggerFactory.getLogger(MirroredRequest.class);
+
+    /** Smaller files are not worth a transfer in the group. */
+    private static final int SHARED_BYTES_MIN = 64 * 1024;
+
+    /** The group supplies content of unknown length only when it is complete, but clients wait as little as 10 s for the header. */
+    private static final Duration UNSIZED_WAIT = Duration.ofSeconds(5);
+
+    /** A shorter range is not worth a wait for the shared download. */
+    private static final int AWAITED_BYTES_MIN = 512 * 1024;
+
+    /** A resumed download. */
+    private static final Pattern OPEN_RANGE = Pattern.compile("bytes=\\d+-");
+
+    private static final Map<String, String> FIRST_BYTE = Map.of("Range", new ByteRange(0, 1).request());
+
+    /** Other errors can be a reaction to the probe's range, so the client's own request follows them. */
+    private static final Set<Integer> FINAL_STATUSES =
+            Set.of(Status.NOT_MODIFIED, Status.UNAUTHORIZED, Status.NOT_FOUND, Status.TOO_MANY_REQUESTS);
+
+    private static final RangeDemand DEMAND = new RangeDemand();
+
+    private final HttpExchange exchange;
+    private final HttpMirrorHandler mirror;
+    private final Origin origin;
+    private final OriginRequest request;
+    private final MirroredResponse response;
+    private final Optional<OutageCopy> copy;
+
+    MirroredRequest(HttpExchange exchange, URI uri, HttpMirrorHandler mirror) {
+        this.exchange = exchange;
+        this.mirror = mirror;
+        this.origin = mirror.resources().origin();
+        this.request = new OriginRequest(HttpUrl.of(uri), MirroredHeaders.selectors(exchange), Optional.empty());
+        this.response =
+                new MirroredResponse(exchange, mirror.links(), PackageIndex.requestedBy(exchange, request.url()));
+        this.copy = exchange.method().equals("POST") ? Optional.empty() : OutageCopy.of(request, response, mirror);
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void accept(OriginAnswer answer) throws IOException;
+    }
+
+    /** @throws IOException if the origin does not respond, or the response must be aborted */
+    void serve() throws IOException {
+        try {
+            if (isWorthProbing()) {
+                send("GET", FIRST_BYTE, this::onProbe);
+            }
+            if (!exchange.isCommitted()) {
+                send(exchange.method(), rangeOrEncoding(), this::onResponse);
+            }
+        } catch (OriginException e) {
+            if (exchange.isCommitted() || !e.isOutage() || !serveCopy()) {
+                throw e;
+            }
+        }
+    }
+
+    private boolean serveCopy() throws IOException {
+        return copy.isPresent() && (copy.get().serve() || serveFullMetadata());
+    }
+
+    /** {@code npm ci} prefers abbreviated metadata, but also accepts the full form that {@code npm install} has requested. */
+    private boolean serveFullMetadata() throws IOException {
+        String accept = request.headers().getOrDefault("Accept", "");
+        // An entry that was not served records a denial or a prohibition.
+        if (!accept.contains(PackageIndex.NPM_ABBREVIATED)
+                || !accept.contains(PackageIndex.NPM_FULL)
+                || mirror.stored().local(request).isPresent()) {
+            return false;
+        }
+        OriginRequest full =
+                new OriginRequest(request.url(), Map.of("Accept", PackageIndex.NPM_FULL), Optional.empty());
+        return new OutageCopy(full, response, mirror).serve();
+    }
+
+    private boolean readsToEnd() {
+        return exchange.header("Range")
+                .map(range -> OPEN_RANGE.matcher(range).matches())
+                .orElse(true);
+    }
+
+    /** A short range costs the origin no more than a probe. An index is much smaller when it is relayed with compression. */
+    private boolean isWorthProbing() {
+        if (!exchange.method().equals("GET") || response.index().isPresent()) {
+            return false;
+        }
+        return readsToEnd()
+                || exchange.header("Range")
+                        .flatMap(text -> ByteRange.parse(text, Long.MAX_VALUE))
+                        .filter(range -> range.bytes() >= SHARED_BYTES_MIN
+                                || copy.filter(OutageCopy::isOfSharedFile).isPresent())
+                        .isPresent();
+    }
+
+    /** Ranges and HEAD refer to the uncompressed file, which is what the group supplies. */
+    private Map<String, String> rangeOrEncoding() {
+        if (response.index().isEmpty() && exchange.header("Range").isPresent()) {
+            return MirroredHeaders.ofRequest(exchange, MirroredHeaders.RANGE);
+        }
+        return !exchange.isHead() && MirroredHeaders.acceptsGzip(exchange)
+                ? Map.of("Accept-Encoding", "gzip")
+                : Map.of();
+    }
+
+    /** Passes the origin's response to the next step, unless a stored response ends the wait for it. */
+    private void send(String method, Map<String, String> fields, Step next) throws IOException {
+        Map<String, String> extra = response.conditions();
+        extra.putAll(fields);
+        extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Via")));
+        extra.merge("Via", MirroredHeaders.VIA, (earlier, own) -> earlier + ", " + own);
+        OriginWait.Call call = () -> call(method, extra);
+        Optional<OriginAnswer> received =
+                copy.isPresent() ? mirror.originWait().await(call, copy.get()) : Optional.of(call.send());
+        if (received.isPresent()) {
+            try (OriginAnswer answer = received.get()) {
+                next.accept(answer);
+            }
+        }
+    }
+
+    private OriginAnswer call(String method, Map<String, String> extra) throws OriginException {
+        if (method.equals("POST")) {
+            extra.putAll(MirroredHeaders.ofRequest(exchange, List.of("Content-Type", "Content-Encoding")));
+            return origin.post(request, extra, exchange.requestBody().orElseThrow());
+        }
+        return method.equals("HEAD") && HubRedirect.sufficesFor(exchange)
+                ? origin.headUntil(request, extra, HubRedirect::describesFile)
+                : origin.send(request, method, extra);
+    }
+
+    private void onResponse(OriginAnswer answer) throws IOException {
+        if (exchange.isHead()
+                && HubRedirect.describesFile(
+                        answer.responses().get(answer.responses().size() - 1))) {
+            copy.ifPresent(known -> known.observeLinked(answer));
+            HubRedirect.send(answer, response);
+            return;
+        }
+        // Signed URLs are often valid for GET only.
+        if (exchange.isHead() && answer.status() == Status.FORBIDDEN) {
+            send("GET", FIRST_BYTE, this::onProbe);
+        }
+        boolean isOutage = answer.status() >= ResponseHead.SERVER_ERROR && Status.isOutage(answer.status());
+        if (!exchange.isCommitted() && !(isOutage && serveCopy())) {
+            relay(answer, answer.body());
+        }
+    }
+
+    private void relay(OriginAnswer answer, InputStream body) throws IOException {
+        exchange.responseHeaders().set("Content-Range", answer.headers("Content-Range"));
+        try (InputStream kept = copy.isPresent() ? copy.get().keepRelayed(answer, body) : body) {
+            response.send(MirroredHeaders.ofResponse(answer), Relay.length(answer), kept);
+        }
+    }
+
+    /** Sends nothing if the client's own request must follow. */
+    private void onProbe(OriginAnswer probe) throws IOException {
+        if (FINAL_STATUSES.contains(probe.status())) {
+            relay(probe, probe.body());
+        } else if (probe.status() == Status.OK || probe.status() == Status.PARTIAL_CONTENT) {
+            copy.ifPresent(known -> known.observe(probe));
+            onOffer(probe, origin.offered(request, probe));
+        }
+    }
+
+    private static ResponseHead headOfWhole(OriginAnswer probe) {
+        return MirroredHeaders.ofResponse(probe).withStatus(Status.OK);
+    }
+
+    private void onOffer(OriginAnswer probe, OriginContent offered) throws IOException {
+        if (exchange.isHead()) {
+            response.send(
+                    headOfWhole(probe),
+                    offered.representation().length().orElse(HttpExchange.UNKNOWN_LENGTH),
+                    InputStream.nullInputStream());
+        } else if (offered.cacheKey().isPresent() && offered.bytes() >= SHARED_BYTES_MIN) {
+            probe.close();
+            serveShared(probe, offered, offered.cacheKey().orElseThrow());
+        } else if (probe.status() == Status.OK && !isSmallerCompressed(probe, offered)) {
+            InputStream body = new BufferedInputStream(probe.body());
+            Optional<String> unsized = offered.representation().unsizedKey();
+            if (unsized.isPresent() && MirroredResponse.peek(body, SHARED_BYTES_MIN) == SHARED_BYTES_MIN) {
+                serveShared(probe, offered, unsized.get());
+            }
+            // A single byte may be the requested range, sent without saying so.
+            if (!exchange.isCommitted() && MirroredResponse.peek(body, 2) != 1) {
+                relay(probe, body);
+            }
+        }
+    }
+
+    private boolean isSmallerCompressed(OriginAnswer probe, OriginContent offered) {
+        return rangeOrEncoding().containsKey("Accept-Encoding")
+                && headOfWhole(probe).elements("Vary").contains("accept-encoding")
+                && offered.bytes() >= SHARED_BYTES_MIN;
+    }
+
+    private RangeDemand.OfFile recordDemand(String key, ByteRange range, long bytes) {
+        String client = exchange.headers("User-Agent") + " at " + exchange.headers("Host");
+        RangeDemand.OfFile demand = DEMAND.of(client, key, bytes, System.nanoTime());
+        // Clients that seek, such as media players, request open ranges and abandon them.
+        if (exchange.header("Range").isEmpty() || !readsToEnd()) {
+            demand.add(range);
+        }
+        return demand;
+    }
+
+    private boolean isWorthFetching(OriginContent offered, String key, ByteRange range, RangeDemand.OfFile demand)
+            throws InterruptedException {
+        return readsToEnd()
+                || range.bytes() == offered.representation().length().orElse(Long.MAX_VALUE)
+                || new CacheEntries(mirror.group().get()).holds(key)
+                || (demand.isWhole() && fitsIntoCache(offered))
+                || isWorthAwaiting(offered, range, demand);
+    }
+
+    private boolean fitsIntoCache(OriginContent offered) {
+        return mirror.resources()
+                .store()
+                .filter(cache -> cache.space().accepts(offered.bytes()))
+                .isPresent();
+    }
+
+    /** Segments of content that is identified by a digest are read from the start of the file, whatever the range. */
+    private boolean isWorthAwaiting(OriginContent offered, ByteRange range, RangeDemand.OfFile demand)
+            throws InterruptedException {
+        return range.bytes() >= AWAITED_BYTES_MIN
+                && (fitsIntoCache(offered) || offered.representation().digest().isEmpty())
+                && demand.awaitWhole(System.nanoTime());
+    }
+
+    private byte[] requestLead(long from) throws IOException {
+        ByteRange lead = new ByteRange(from, from + AwaitedRange.LEAD_BYTES);
+        try (OriginAnswer answer = origin.send(request, "GET", Map.of("Range", lead.request()))) {
+            if (answer.status() != Status.PARTIAL_CONTENT
+                    || !answer.header("Content-Range").orElse("").startsWith("bytes " + from + "-")) {
+                throw new IOException("the shared download has not reached the range");
+            }
+            return answer.body().readNBytes(AwaitedRange.LEAD_BYTES);
+        }
+    }
+
+    private void serveShared(OriginAnswer probe, OriginContent offered, String key) throws IOException {
+        ResponseHead head = headOfWhole(probe);
+        long bytes = offered.representation().length().orElse(Long.MAX_VALUE);
+        ByteRange range = response.range(head, bytes).orElse(new ByteRange(0, bytes));
+        RangeDemand.OfFile demand = recordDemand(key, range, bytes);
+        try {
+            if (!range.isSatisfiable() || !isWorthFetching(offered, key, range, demand)) {
+                return;
+            }
+            FetchedContent content = fetch(offered);
+            // Content of unknown length comes from its cache entry or not at all.
+            boolean isOffered =
+                    offered.bytes() == OriginContent.UNKNOWN || FetchResult.matches(content, offered.representation());
+            if (content.bypassReason().isPresent() || !isOffered) {
+                return;
+            }
+            long from =
+                    response.range(head, content.bytes()).map(ByteRange::from).orElse(0L);
+            boolean isAhead = from > content.available();
+            if (!isAhead || isWorthAwaiting(offered, range, demand)) {
+                copy.ifPresent(known -> known.keepShared(probe, key));
+                response.send(
+                        head,
+                        content,
+                        0,
+                        body -> isAhead
+                                ? new AwaitedRange(body, () -> requestLead(from), AwaitedRange.BYTE_INTERVAL)
+                                : body);
+            }
+        } catch (IOException | ExecutionException | OverlayException e) {
+            if (exchange.isCommitted()
+                    || exchange.disconnected().toCompletableFuture().isDone()) {
+                throw new IOException("the response for " + request + " was aborted", e);
+            }
+            LOG.warn("relaying {} from its origin, because the group cannot supply it: {}", request, e.getMessage());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the node is stopping");
+        }
+    }
+
+    private FetchedContent fetch(OriginContent offered) throws IOException, ExecutionException, InterruptedException {
+        CompletableFuture<FetchedContent> content =
+                mirror.group().get().fetchAuthorized(offered).toCompletableFuture();
+        try {
+            CompletableFuture.anyOf(content, exchange.disconnected().toCompletableFuture())
+                    .get(
+                            offered.bytes() == OriginContent.UNKNOWN ? UNSIZED_WAIT.toNanos() : Long.MAX_VALUE,
+                            TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            throw new IOException("its length is unknown, and its shared download is not complete yet", e);
+        }
+        if (!content.isDone()) {
+            throw new IOException("the client has disconnected");
+        }
+        return content.get();
+    }
+}

@@ -1,0 +1,183 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.ByteRange;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.common.Status;
+import io.netty.handler.codec.http.HttpHeaders;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.UnaryOperator;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.GZIPInputStream;
+
+/**
+ * Writes a response of the HTTP mirror, whatever its source. Used by the handler's thread only.
+ *
+ * @param index what the client expects; its links are rewritten
+ */
+record MirroredResponse(HttpExchange exchange, MirrorLinks links, Optional<PackageIndex> index) {
+    private static final Pattern NEXT_PAGE = Pattern.compile("<([^>]*)>[^<]*?;\\s*rel=\"?next\\b");
+
+    /** They do not hold for a rewritten page. */
+    private static final List<String> OF_ORIGINAL_BYTES =
+            List.of("Content-Encoding", "Accept-Ranges", "X-Checksum-Sha1", "X-Checksum-Sha256", "X-Checksum-Md5");
+
+    /** Returns a mutable map of the client's preconditions, in terms of the origin's validators. */
+    Map<String, String> conditions() {
+        Map<String, String> conditions = MirroredHeaders.ofRequest(exchange, MirroredHeaders.CONDITIONS);
+        if (index.isPresent()) {
+            // Only the suffix shows that the client's copy has the current links.
+            conditions.remove("If-Modified-Since");
+            if (!conditions.getOrDefault("If-None-Match", "").contains(tagSuffix())) {
+                conditions.remove("If-None-Match");
+            }
+            conditions.replaceAll((name, value) -> value.replace(tagSuffix(), "\""));
+        }
+        return conditions;
+    }
+
+    private String tagSuffix() {
+        return "-" + links.version() + "\"";
+    }
+
+    /** Returns the client's range, unless it is to be ignored for this content. */
+    Optional<ByteRange> range(ResponseHead head, long bytes) {
+        Optional<String> expected = exchange.header("If-Range");
+        boolean isSameVersion = expected.isEmpty()
+                || (!expected.get().startsWith("W/")
+                        && (expected.equals(head.header("ETag")) || expected.equals(head.header("Last-Modified"))));
+        return exchange.header("Range")
+                .filter(text -> isSameVersion && index.isEmpty() && !exchange.isHead() && head.isWhole())
+                .flatMap(text -> ByteRange.parse(text, bytes));
+    }
+
+    /** Sends cached content from an offset on, or the client's range of that. */
+    void send(ResponseHead head, FetchedContent content, long offset) throws IOException {
+        send(head, content, offset, UnaryOperator.identity());
+    }
+
+    /** Like {@link #send(ResponseHead, FetchedContent, long)}, and reads the content through a filter. */
+    void send(ResponseHead head, FetchedContent content, long offset, UnaryOperator<InputStream> filter)
+            throws IOException {
+        long bytes = content.bytes() - offset;
+        Optional<ByteRange> asked = range(head, bytes);
+        ByteRange range = asked.orElse(new ByteRange(0, bytes));
+        if (asked.isPresent() && !range.isSatisfiable()) {
+            exchange.responseHeaders().set("Content-Range", range.response(bytes));
+            exchange.respond(Status.RANGE_NOT_SATISFIABLE, 0);
+            return;
+        }
+        try (InputStream body = new BufferedInputStream(filter.apply(content.stream(offset + range.from())))) {
+            // Until the status is sent, a failure can still be answered from another source.
+            peek(body, 1);
+            exchange.responseHeaders()
+                    .set(MirroredHeaders.SOURCE, content.from().name());
+            asked.ifPresent(part -> exchange.responseHeaders().set("Content-Range", part.response(bytes)));
+            send(asked.isPresent() ? head.withStatus(Status.PARTIAL_CONTENT) : head, range.bytes(), body);
+        }
+    }
+
+    /**
+     * Sends a body, which the caller closes.
+     *
+     * @param bytes how much of it to send, or {@link HttpExchange#UNKNOWN_LENGTH}
+     */
+    void send(ResponseHead head, long bytes, InputStream body) throws IOException {
+        setFields(head);
+        if (index.isPresent() && index.get().isIn(head)) {
+            sendIndex(index.get(), head, body);
+            return;
+        }
+        exchange.respond(head.status(), bytes);
+        byte[] buffer = new byte[Relay.BUFFER_BYTES];
+        long remaining = bytes == HttpExchange.UNKNOWN_LENGTH ? Long.MAX_VALUE : bytes;
+        while (remaining > 0 && !exchange.isHead()) {
+            int count = body.read(buffer, 0, (int) Math.min(buffer.length, remaining));
+            if (count < 0) {
+                return;
+            }
+            exchange.write(buffer, count);
+            remaining -= count;
+        }
+    }
+
+    /** Waits for the next bytes of a stream that supports marks, without consuming them. Returns how many there are. */
+    static int peek(InputStream body, int bytesMax) throws IOException {
+        body.mark(bytesMax);
+        int count = body.readNBytes(bytesMax).length;
+        body.reset();
+        return count;
+    }
+
+    private void sendIndex(PackageIndex kind, ResponseHead head, InputStream body) throws IOException {
+        String encoding = head.header("Content-Encoding").orElse("identity").toLowerCase(Locale.ROOT);
+        if (!encoding.equals("identity") && !encoding.equals("gzip")) {
+            throw new IOException(
+                    "the index " + head.url() + " has the encoding '" + encoding + "', which was not requested");
+        }
+        OF_ORIGINAL_BYTES.forEach(exchange.responseHeaders()::remove);
+        exchange.respond(head.status(), HttpExchange.UNKNOWN_LENGTH);
+        if (exchange.isHead()) {
+            return;
+        }
+        String host = host();
+        String agent = exchange.header("User-Agent").orElse("");
+        try (InputStream page = encoding.equals("gzip") ? new GZIPInputStream(body, Relay.BUFFER_BYTES) : body) {
+            OutputStream out = new BufferedOutputStream(exchange.responseBody(), Relay.BUFFER_BYTES);
+            kind.rewrite(
+                    head,
+                    page,
+                    out,
+                    (base, link) ->
+                            PackageIndex.isTranslatedBy(agent, link) ? link : links.translate(host, base, link));
+            // Decompression stops before the end of the stream, at which the page is stored.
+            if (body.read() >= 0) {
+                throw new IOException("the index " + head.url() + " continues after its compressed data");
+            }
+            out.flush();
+        }
+    }
+
+    private void setFields(ResponseHead head) {
+        HttpHeaders fields = exchange.responseHeaders();
+        head.headers().forEach((name, lines) -> fields.set(name, lines));
+        fields.add("Via", MirroredHeaders.VIA);
+        // An origin's scripts must not run in a browser as a page of this machine.
+        fields.set("Content-Security-Policy", "sandbox");
+        if (index.isPresent()) {
+            head.header("ETag").ifPresent(tag -> fields.set("ETag", tag.replaceFirst("\"$", tagSuffix())));
+        }
+        fields.remove("Link");
+        Matcher next = NEXT_PAGE.matcher(String.join(", ", head.lines("Link")));
+        if (next.find()) {
+            fields.set("Link", "<" + nextPage(head.url(), next.group(1)) + ">; rel=\"next\"");
+        }
+    }
+
+    /** An origin that is itself a mirror may link to the same path at its own upstream, which would take the client away from this mirror. */
+    private String nextPage(HttpUrl page, String link) {
+        int samePath = link.indexOf(exchange.uri().getRawPath() + "?");
+        return MirrorLinks.resolve(page, link)
+                .flatMap(url -> links.onMirror(host(), url))
+                .orElseGet(() -> samePath >= 0 && samePath < link.indexOf('?')
+                        ? "http://" + host() + link.substring(samePath)
+                        : link);
+    }
+
+    private String host() {
+        return exchange.header("Host").orElseThrow();
+    }
+}

@@ -1,0 +1,130 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/** Waits for the origin of one port. Clients give up long before a silent origin times out, so a stored response can end the wait. Thread-safe. */
+final class OriginWait {
+    /** Below the 10 s of huggingface_hub and the 15 s of pip. */
+    private static final Duration PATIENCE = Duration.ofSeconds(5);
+
+    private static final Duration PATIENCE_IN_OUTAGE = Duration.ofSeconds(1);
+
+    /** An origin that responds to no request for this long is down. Below the 30 s of apt; pip repeats its request. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(20);
+
+    /** An older failure says nothing about the origin's present state. */
+    private static final Duration FAILURE_VALID = Duration.ofMinutes(2);
+
+    /** An overdue request holds one of the node's threads until it times out, also after its client has been served. */
+    private static final int OVERDUE_MAX = 16;
+
+    /** At that limit, a request with a stored response goes to the origin only this often, to notice its recovery. */
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(30);
+
+    /** A request to the origin. */
+    @FunctionalInterface
+    interface Call {
+        OriginAnswer send() throws OriginException;
+    }
+
+    private final Executor threads;
+    private final AtomicInteger overdueCount = new AtomicInteger();
+    private final AtomicLong responseCount = new AtomicLong();
+    private volatile long sentNanos;
+
+    /** When a request last timed out or met silence, unless the origin has responded since. */
+    private volatile OptionalLong failedNanos = OptionalLong.empty();
+
+    OriginWait(Executor threads) {
+        this.threads = threads;
+    }
+
+    /** Returns the origin's response; empty if the copy was served instead. */
+    Optional<OriginAnswer> await(Call call, OutageCopy copy) throws IOException {
+        boolean isAtLimit =
+                overdueCount.get() >= OVERDUE_MAX && System.nanoTime() - sentNanos < RETRY_INTERVAL.toNanos();
+        if (isAtLimit && serve(copy)) {
+            return Optional.empty();
+        }
+        sentNanos = System.nanoTime();
+        long responsesBefore = responseCount.get();
+        CompletableFuture<OriginAnswer> answer = new CompletableFuture<>();
+        try {
+            threads.execute(() -> run(call, answer));
+        } catch (RejectedExecutionException e) {
+            run(call, answer);
+        }
+        boolean isTaken = false;
+        try {
+            boolean isPrompt = arrivesWithin(answer, isDown() ? PATIENCE_IN_OUTAGE : PATIENCE);
+            if (!isPrompt && !isAtLimit) {
+                overdueCount.incrementAndGet();
+                var unused = answer.whenComplete((late, failure) -> overdueCount.decrementAndGet());
+                if (serve(copy)) {
+                    return Optional.empty();
+                }
+            }
+            if (!arrivesWithin(answer, SILENCE_MAX.minus(PATIENCE)) && responseCount.get() == responsesBefore) {
+                failedNanos = OptionalLong.of(System.nanoTime());
+                if (copy.serve()) {
+                    return Optional.empty();
+                }
+            }
+            isTaken = true;
+            return Optional.of(answer.join());
+        } catch (CompletionException e) {
+            throw OriginException.in(e).orElseThrow(() -> e);
+        } finally {
+            if (!isTaken) {
+                var unused = answer.thenAccept(late -> {
+                    late.close();
+                    copy.observe(late);
+                });
+            }
+        }
+    }
+
+    private static boolean arrivesWithin(CompletableFuture<OriginAnswer> answer, Duration time) {
+        return answer.handle((response, failure) -> true)
+                .completeOnTimeout(false, time.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    private boolean serve(OutageCopy copy) throws IOException {
+        return isDown() ? copy.serve() : copy.serveFresh();
+    }
+
+    private boolean isDown() {
+        return failedNanos.stream().anyMatch(nanos -> System.nanoTime() - nanos < FAILURE_VALID.toNanos());
+    }
+
+    private void run(Call call, CompletableFuture<OriginAnswer> answer) {
+        long startNanos = System.nanoTime();
+        try {
+            OriginAnswer response = call.send();
+            responseCount.incrementAndGet();
+            failedNanos = OptionalLong.empty();
+            answer.complete(response);
+        } catch (OriginException e) {
+            // A prompt failure needs no shorter wait.
+            if (e.isTimeout() || (e.isOutage() && System.nanoTime() - startNanos > PATIENCE.toNanos())) {
+                failedNanos = OptionalLong.of(System.nanoTime());
+            }
+            answer.completeExceptionally(e);
+        } catch (RuntimeException | Error e) {
+            answer.completeExceptionally(e);
+        }
+    }
+}

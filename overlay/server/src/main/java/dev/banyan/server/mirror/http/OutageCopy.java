@@ -1,0 +1,234 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.Freshness;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.common.StoredResponse;
+import dev.banyan.server.mirror.common.StoredResponses;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps the {@link StoredResponse} of one request without credentials current, and serves it during an outage. Blocking. */
+record OutageCopy(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
+    private static final Logger LOG = LoggerFactory.getLogger(OutageCopy.class);
+
+    /** Clients that try several names or repositories need to know that a file is absent. */
+    private static final Set<Integer> STORED_STATUSES = Set.of(Status.OK, Status.NOT_FOUND, Status.GONE);
+
+    private static final Set<Integer> CONFIRMING_STATUSES = Set.of(Status.PARTIAL_CONTENT, Status.NOT_MODIFIED);
+
+    /** They say nothing about the resource. */
+    private static final Set<Integer> REQUEST_ERRORS = Set.of(
+            Status.BAD_REQUEST, Status.METHOD_NOT_ALLOWED, Status.PRECONDITION_FAILED, Status.RANGE_NOT_SATISFIABLE);
+
+    /** An unchanged response is not written more often than this. */
+    private static final Duration REFRESH = Duration.ofMinutes(1);
+
+    /** The query with which a hub's client lists a repository. */
+    private static final Pattern LISTING_FLAGS = Pattern.compile("(?i)((recursive|expand)=(true|false)&?){1,2}");
+
+    /** Returns empty if the request may have credentials: any other query or unknown header field can be one. */
+    static Optional<OutageCopy> of(OriginRequest request, MirroredResponse response, HttpMirrorHandler mirror) {
+        boolean isAnonymous = request.url().query().stream().allMatch(LISTING_FLAGS.asMatchPredicate())
+                && request.headers().keySet().stream().allMatch("Accept"::equalsIgnoreCase)
+                && !mirror.resources().hasClientCertificate(request.url());
+        return isAnonymous && mirror.resources().store().isPresent()
+                ? Optional.of(new OutageCopy(request, response, mirror))
+                : Optional.empty();
+    }
+
+    /** Returns whether this URL was last served from the group. */
+    boolean isOfSharedFile() {
+        return mirror.stored()
+                .local(request)
+                .filter(known -> !known.contentKey().isEmpty())
+                .isPresent();
+    }
+
+    /** Withdraws the stored response unless this one confirms it. Any thread. */
+    void observe(OriginAnswer answer) {
+        int status = answer.status();
+        if (ResponseHead.isTransient(status) || REQUEST_ERRORS.contains(status)) {
+            return;
+        }
+        long now = System.currentTimeMillis();
+        boolean isAllowed = (STORED_STATUSES.contains(status) || CONFIRMING_STATUSES.contains(status))
+                && freshness(answer, now).isUsableAt(now);
+        boolean withdraws = mirror.stored()
+                .local(request)
+                .map(known -> known.freshness().isUsableAt(now)
+                        && !(isAllowed && known.isConfirmedBy(MirroredHeaders.ofResponse(answer))))
+                .orElse(!isAllowed);
+        if (withdraws) {
+            mirror.stored().withdraw(request, now);
+        }
+    }
+
+    /** Like {@link #observe}, for a {@link HubRedirect} that was not followed. */
+    void observeLinked(OriginAnswer redirect) {
+        if (mirror.stored()
+                .local(request)
+                .filter(known ->
+                        !redirect.headers("X-Linked-Etag").equals(known.fields().get("X-Linked-Etag")))
+                .isPresent()) {
+            observe(redirect);
+        }
+    }
+
+    private Freshness freshness(OriginAnswer answer, long now) {
+        // The requested server is known to have none.
+        boolean hasCertificate = answer.responses().stream()
+                .skip(1)
+                .map(ResponseHead::url)
+                .anyMatch(mirror.resources()::hasClientCertificate);
+        return hasCertificate ? Freshness.UNUSABLE : Freshness.of(answer.responses(), now);
+    }
+
+    /** Stores a successful response whose whole body the group has under this key. */
+    void keepShared(OriginAnswer answer, String contentKey) {
+        update(answer, Status.OK, contentKey)
+                .ifPresent(update -> mirror.stored().put(request, update, new byte[0]));
+    }
+
+    /** Returns the body of a relayed response, which is stored as it is read. */
+    InputStream keepRelayed(OriginAnswer answer, InputStream body) {
+        // A body that ends with its connection may be truncated.
+        boolean hasEnd = answer.contentLength().isPresent()
+                || answer.header("Transfer-Encoding").isPresent();
+        // Some servers send a range with the status 200, and without saying so.
+        boolean mayBePart = response.exchange().header("Range").isPresent();
+        return update(answer, answer.status(), "")
+                .filter(update -> hasEnd && !mayBePart && !response.exchange().isHead())
+                .map(update -> mirror.stored().putWhenRead(request, update, body, Relay.length(answer)))
+                .orElse(body);
+    }
+
+    private Optional<StoredResponse> update(OriginAnswer answer, int status, String contentKey) {
+        observe(answer);
+        long now = System.currentTimeMillis();
+        Freshness freshness = freshness(answer, now);
+        if (!STORED_STATUSES.contains(status) || !freshness.isUsableAt(now) || clientDemands("no-store")) {
+            return Optional.empty();
+        }
+        ResponseHead head = MirroredHeaders.ofResponse(answer).withStatus(status);
+        // Only a cache key proves that the body is unchanged.
+        boolean isCurrent = !contentKey.isEmpty()
+                && mirror.stored()
+                        .local(request)
+                        .filter(known -> known.contentKey().equals(contentKey)
+                                && known.freshness().isUsableAt(now + REFRESH.toMillis())
+                                && now - known.receivedMillis() < REFRESH.toMillis())
+                        .isPresent();
+        return isCurrent ? Optional.empty() : Optional.of(StoredResponse.of(head, now, freshness, contentKey));
+    }
+
+    private boolean clientDemands(String directive) {
+        return MirroredHeaders.demands(response.exchange(), directive);
+    }
+
+    /** Like {@link #serve}, for an origin that may only be slow: the response must be fresh. */
+    boolean serveFresh() throws IOException {
+        return !clientDemands("max-age")
+                && !clientDemands("min-fresh")
+                && mirror.stored()
+                        .local(request)
+                        .filter(known -> known.freshness().isFreshAt(System.currentTimeMillis()))
+                        .isPresent()
+                && serve();
+    }
+
+    /** Sends this node's stored response, or else another member's. Returns false if nothing was sent. */
+    boolean serve() throws IOException {
+        Map<String, String> conditions = response.conditions();
+        if (clientDemands("no-cache")
+                || conditions.containsKey("If-Match")
+                || conditions.containsKey("If-Unmodified-Since")) {
+            return false;
+        }
+        try {
+            return send(cached(StoredResponses.keyOf(request)), conditions);
+        } catch (IOException | CompletionException | OverlayException e) {
+            if (response.exchange().isCommitted()) {
+                throw new IOException("the response for " + request + " was aborted", e);
+            }
+            LOG.debug("the group has no stored response of {}", request, e);
+            response.exchange().responseHeaders().clear();
+            return false;
+        }
+    }
+
+    private FetchedContent cached(String key) {
+        return mirror.group().get().cached(key).toCompletableFuture().join();
+    }
+
+    private boolean send(FetchedContent entry, Map<String, String> conditions) throws IOException {
+        byte[] start;
+        try (InputStream in = entry.stream(0)) {
+            start = in.readNBytes(StoredResponse.LINE_BYTES_MAX);
+        }
+        StoredResponse stored = StoredResponse.parse(start);
+        long now = System.currentTimeMillis();
+        if (!stored.freshness().isUsableAt(now) || mirror.stored().isWithdrawn(request, stored)) {
+            return false;
+        }
+        ResponseHead head = stored.headAt(now);
+        boolean isInline = stored.contentKey().isEmpty();
+        boolean isDecodable = (MirroredHeaders.acceptsGzip(response.exchange())
+                        && response.exchange().header("Range").isEmpty())
+                || response.index().filter(index -> index.isIn(head)).isPresent();
+        if (isInline && head.elements("Content-Encoding").contains("gzip") && !isDecodable) {
+            return false;
+        }
+        response.exchange().responseHeaders().set("Cache-Status", "banyan; hit; detail=origin-unavailable");
+        if (head.isWhole() && isUnchanged(head, conditions)) {
+            response.send(
+                    head.withStatus(Status.NOT_MODIFIED), HttpExchange.UNKNOWN_LENGTH, InputStream.nullInputStream());
+        } else if (isInline) {
+            response.send(head, entry, StoredResponse.bodyOffset(start));
+        } else {
+            FetchedContent body = cached(stored.contentKey());
+            if (body.bytes() == 0) {
+                throw new IOException("the empty entry of a failed download has replaced the body");
+            }
+            response.send(head, body, 0);
+        }
+        LOG.info(
+                "served {} from the cache because its origin is unavailable; it is {} s old",
+                request,
+                stored.freshness().ageSeconds(now));
+        return true;
+    }
+
+    /** RFC 9111, 4.3.2. */
+    private static boolean isUnchanged(ResponseHead head, Map<String, String> conditions) {
+        String tags = conditions.get("If-None-Match");
+        if (tags != null) {
+            return tags.equals("*")
+                    || head.header("ETag")
+                            .filter(tag -> Stream.of(tags.split(",", -1))
+                                    .map(MirroredHeaders::opaqueTag)
+                                    .anyMatch(MirroredHeaders.opaqueTag(tag)::equals))
+                            .isPresent();
+        }
+        return Optional.ofNullable(conditions.get("If-Modified-Since"))
+                .flatMap(ResponseHead::parseDate)
+                .flatMap(since -> head.date("Last-Modified").filter(modified -> !modified.isAfter(since)))
+                .isPresent();
+    }
+}

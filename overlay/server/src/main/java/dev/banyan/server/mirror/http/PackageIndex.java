@@ -1,0 +1,112 @@
+package dev.banyan.server.mirror.http;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.config.MirroredOrigin;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
+import java.util.regex.Pattern;
+
+/** A page that tells a client where to download files. It is recognized by the request, so that HTML and JSON files are never altered. */
+enum PackageIndex {
+    /** The simple repository API, in HTML (PEP 503) or JSON (PEP 691). */
+    PYTHON,
+    /** The metadata of an npm package, or of one version. */
+    NPM,
+    /** See {@link HubListing}. */
+    HUB;
+
+    static final String NPM_ABBREVIATED = "application/vnd.npm.install-";
+    static final String NPM_FULL = "application/json";
+
+    private static final Pattern PYTHON_PATH = Pattern.compile("/\\+?simple/([^/]+/)?$");
+    private static final Pattern NPM_AGENT = Pattern.compile("(?i)\\b(p?npm|yarn|bun)/");
+    private static final Pattern NPM_7_OR_LATER = Pattern.compile("npm/([7-9]|\\d{2,})\\.");
+    private static final Pattern NPM_FILE = Pattern.compile("\\.tgz$|/-/(?!packages/npm/)");
+    private static final Pattern JSON_LINK = Pattern.compile("/files/\\d+/url|(/versions/[^/]+)?/dist/tarball");
+    private static final JsonFactory JSON = JsonFactory.builder()
+            .disable(StreamReadFeature.AUTO_CLOSE_SOURCE)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET)
+            // A truncated page must not become valid JSON.
+            .disable(StreamWriteFeature.AUTO_CLOSE_CONTENT)
+            .build();
+
+    /** Returns the kind of index that the client expects at this URL of the origin. */
+    static Optional<PackageIndex> requestedBy(HttpExchange exchange, HttpUrl url) {
+        String accept = String.join(",", exchange.headers("Accept"));
+        String agent = exchange.header("User-Agent").orElse("");
+        if (HubListing.isAt(exchange.uri().getRawPath())) {
+            return Optional.of(HUB);
+        }
+        if (accept.contains("application/vnd.pypi.simple.")
+                || (agent.startsWith("pip/") && accept.contains("text/html"))
+                || PYTHON_PATH.matcher(url.path()).find()) {
+            return Optional.of(PYTHON);
+        }
+        boolean isNpm =
+                accept.contains(NPM_ABBREVIATED) || (NPM_AGENT.matcher(agent).find() && accept.contains("json"));
+        return isNpm && !NPM_FILE.matcher(url.path()).find() ? Optional.of(NPM) : Optional.empty();
+    }
+
+    /** Returns whether the client itself requests this link from its configured registry. Its lock file then keeps the public URL. */
+    static boolean isTranslatedBy(String userAgent, String link) {
+        return link.startsWith(MirroredOrigin.NPM_REGISTRY + "/")
+                && NPM_7_OR_LATER.matcher(userAgent).lookingAt();
+    }
+
+    /** Returns whether the response has a format of this index. */
+    boolean isIn(ResponseHead response) {
+        return response.isWhole() && (hasType(response, "json") || (this == PYTHON && hasType(response, "html")));
+    }
+
+    private static boolean hasType(ResponseHead response, String format) {
+        return response.elements("Content-Type").stream().anyMatch(type -> type.contains(format));
+    }
+
+    /** Copies the decoded body with translated links, and closes neither stream. */
+    void rewrite(ResponseHead response, InputStream body, OutputStream out, BiFunction<HttpUrl, String, String> links)
+            throws IOException {
+        if (this == HUB) {
+            out.write(HubListing.withoutXetHashes(body));
+        } else if (hasType(response, "json")) {
+            rewriteJson(body, out, link -> links.apply(response.url(), link));
+        } else {
+            new HtmlIndex(response.url(), links).rewrite(body, out);
+        }
+    }
+
+    /** The metadata of some packages has tens of megabytes, so it is streamed. */
+    private static void rewriteJson(InputStream body, OutputStream out, UnaryOperator<String> links)
+            throws IOException {
+        try (JsonParser parser = JSON.createParser(body);
+                JsonGenerator generator = JSON.createGenerator(out)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token == JsonToken.VALUE_STRING && isAtLink(parser)) {
+                    generator.writeString(links.apply(parser.getText()));
+                } else if (token.isNumeric()) {
+                    generator.writeNumber(parser.getText());
+                } else {
+                    generator.copyCurrentEvent(parser);
+                }
+            }
+        }
+    }
+
+    private static boolean isAtLink(JsonParser parser) throws IOException {
+        return ("url".equals(parser.currentName()) || "tarball".equals(parser.currentName()))
+                && JSON_LINK
+                        .matcher(parser.getParsingContext().pathAsPointer().toString())
+                        .matches();
+    }
+}

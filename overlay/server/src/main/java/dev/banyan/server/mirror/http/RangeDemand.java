@@ -1,0 +1,89 @@
+package dev.banyan.server.mirror.http;
+
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.mirror.common.ByteRange;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Tells a client that downloads a whole file in ranges from one that reads only parts, such as the index of an archive: its requests cover
+ * the start of the file without a gap. Thread-safe.
+ */
+final class RangeDemand {
+    static final int FILES_MAX = 1024;
+    static final Duration IDLE_MAX = Duration.ofMinutes(10);
+
+    /** The start of a file is this fraction of it. A client that requests one range at a time receives that much from the origin. */
+    private static final int START_DIVISOR = 16;
+
+    private static final long START_BYTES_MAX = 128L << 20;
+    private static final int DETACHED_RANGES_MAX = 128;
+
+    /** Parallel requests arrive in any order within this time. */
+    private static final Duration ARRIVAL_SPREAD = Duration.ofMillis(500);
+
+    /** The least recently requested comes first. */
+    private final Map<String, OfFile> files = new LinkedHashMap<>();
+
+    /** Returns what a client program has recently requested of the content with this cache key. */
+    synchronized OfFile of(String client, String key, long fileBytes, long nowNanos) {
+        String id = Sha256.hex(key + " " + client);
+        OfFile file = files.remove(id);
+        if (file == null || nowNanos - file.usedNanos > IDLE_MAX.toNanos()) {
+            file = new OfFile(fileBytes, nowNanos);
+        }
+        file.usedNanos = nowNanos;
+        files.put(id, file);
+        if (files.size() > FILES_MAX) {
+            files.remove(files.keySet().iterator().next());
+        }
+        return file;
+    }
+
+    /** One client program's requests for one file. */
+    static final class OfFile {
+        private final long startBytes;
+        private final long createdNanos;
+        private final CountDownLatch whole = new CountDownLatch(1);
+
+        /** The ends of the ranges after the first gap, by offset. */
+        private final NavigableMap<Long, Long> detached = new TreeMap<>();
+
+        private long coveredBytes;
+
+        /** Guarded by the table. */
+        private long usedNanos;
+
+        private OfFile(long fileBytes, long nowNanos) {
+            this.startBytes = Math.min(START_BYTES_MAX, fileBytes / START_DIVISOR);
+            this.createdNanos = nowNanos;
+        }
+
+        synchronized void add(ByteRange range) {
+            detached.merge(range.from(), range.to(), Math::max);
+            while (!detached.isEmpty() && detached.firstKey() <= coveredBytes) {
+                coveredBytes = Math.max(coveredBytes, detached.pollFirstEntry().getValue());
+            }
+            if (coveredBytes >= startBytes) {
+                whole.countDown();
+                detached.clear();
+            } else if (detached.size() > DETACHED_RANGES_MAX) {
+                detached.pollLastEntry();
+            }
+        }
+
+        boolean isWhole() {
+            return whole.getCount() == 0;
+        }
+
+        /** Like {@link #isWhole}, but waits for the requests that were sent together with the first. */
+        boolean awaitWhole(long nowNanos) throws InterruptedException {
+            return whole.await(createdNanos + ARRIVAL_SPREAD.toNanos() - nowNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+}

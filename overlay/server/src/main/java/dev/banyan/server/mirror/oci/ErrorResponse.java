@@ -1,0 +1,56 @@
+package dev.banyan.server.mirror.oci;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.Status;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/** Error responses in the format of the OCI distribution specification. */
+public final class ErrorResponse {
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+
+    private static final Map<Integer, String> CODES = Map.of(
+            Status.UNAUTHORIZED, "UNAUTHORIZED",
+            Status.FORBIDDEN, "DENIED",
+            Status.RANGE_NOT_SATISFIABLE, "SIZE_INVALID",
+            Status.TOO_MANY_REQUESTS, "TOOMANYREQUESTS",
+            Status.SERVICE_UNAVAILABLE, "UNAVAILABLE");
+
+    private ErrorResponse() {}
+
+    /** Reports a failed request to the registry: with its status, its delay and its own challenges, or as 503 if there was no error status. */
+    public static void send(HttpExchange exchange, OriginException failure, String message) throws IOException {
+        if (failure.location().isEmpty()) {
+            exchange.responseHeaders().set("WWW-Authenticate", failure.challenges());
+        }
+        failure.retryAfter()
+                .map(delay -> delay.plusSeconds(1).minusNanos(1).toSeconds())
+                .ifPresent(seconds -> exchange.responseHeaders().set("Retry-After", seconds));
+        send(exchange, failure.status() >= Status.BAD_REQUEST ? failure.status() : Status.SERVICE_UNAVAILABLE, message);
+    }
+
+    /** Sends an error with the usual code for its status. */
+    public static void send(HttpExchange exchange, int status, String message) throws IOException {
+        boolean isManifest = exchange.uri().getPath().matches(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
+        String missing = isManifest ? "MANIFEST_UNKNOWN" : "BLOB_UNKNOWN";
+        send(exchange, status, status == Status.NOT_FOUND ? missing : CODES.getOrDefault(status, "UNKNOWN"), message);
+    }
+
+    /**
+     * Sends an error with an explicit code.
+     *
+     * @throws IOException if another response has already begun, which must then be aborted
+     */
+    public static void send(HttpExchange exchange, int status, String code, String message) throws IOException {
+        if (exchange.isCommitted()) {
+            throw new IOException(message);
+        }
+        exchange.responseHeaders().set("Content-Type", "application/json");
+        exchange.respond(
+                status, JSON.writeValueAsBytes(Map.of("errors", List.of(Map.of("code", code, "message", message)))));
+    }
+}

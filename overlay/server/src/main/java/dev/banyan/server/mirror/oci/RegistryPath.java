@@ -1,0 +1,52 @@
+package dev.banyan.server.mirror.oci;
+
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A path of the registry API.
+ *
+ * @param name of the repository; may have slashes
+ * @param kind manifests, blobs, tags or referrers
+ * @param reference a tag, a digest, or {@code list}
+ */
+public record RegistryPath(String name, String kind, String reference) {
+    public static final String MANIFESTS = "manifests";
+    public static final String BLOBS = "blobs";
+
+    /** Anchored at the end, since a repository name may itself contain {@code blobs} or {@code manifests}. */
+    private static final Pattern FORM;
+
+    static {
+        String part = "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*";
+        FORM = Pattern.compile("/v2/(?<name>" + part + "(?:/" + part + ")*)"
+                + "/(?<kind>manifests|blobs|tags|referrers)/(?<ref>\\w[\\w.:+=-]*)");
+    }
+
+    private static final Pattern SHA_256 = Pattern.compile("(?i)sha256:[0-9a-f]{64}");
+    private static final int NAME_CHARS_MAX = 255;
+    /** The pattern recurses for each part of a name. */
+    private static final int PATH_CHARS_MAX = 1024;
+
+    /** Returns empty if the path is not one of the pull API. */
+    public static Optional<RegistryPath> parse(String path) {
+        Matcher matcher = FORM.matcher(path);
+        return path.length() <= PATH_CHARS_MAX
+                        && matcher.matches()
+                        && matcher.group("name").length() <= NAME_CHARS_MAX
+                ? Optional.of(new RegistryPath(matcher.group("name"), matcher.group("kind"), matcher.group("ref")))
+                : Optional.empty();
+    }
+
+    /** Whether the reference is a SHA-256 digest. */
+    public boolean hasDigest() {
+        return SHA_256.matcher(reference).matches();
+    }
+
+    /** The path at the registry. */
+    @Override
+    public String toString() {
+        return "/v2/" + name + "/" + kind + "/" + reference;
+    }
+}

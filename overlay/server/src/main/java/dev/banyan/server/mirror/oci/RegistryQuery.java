@@ -1,0 +1,34 @@
+package dev.banyan.server.mirror.oci;
+
+import dev.banyan.server.http.HttpExchange;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The query of a registry request, to which containerd adds the name of the registry. */
+public final class RegistryQuery {
+    private static final String NAMESPACE = "ns=";
+
+    private RegistryQuery() {}
+
+    /** Returns the registry that the client names. */
+    public static Optional<String> namespace(HttpExchange exchange) {
+        return parameters(exchange)
+                .filter(parameter -> parameter.startsWith(NAMESPACE))
+                .map(parameter -> URLDecoder.decode(parameter.substring(NAMESPACE.length()), StandardCharsets.UTF_8))
+                .findFirst();
+    }
+
+    /** Returns the other parameters, still encoded; empty if there are none. */
+    public static String withoutNamespace(HttpExchange exchange) {
+        return parameters(exchange)
+                .filter(parameter -> !parameter.startsWith(NAMESPACE))
+                .collect(Collectors.joining("&"));
+    }
+
+    private static Stream<String> parameters(HttpExchange exchange) {
+        return Stream.ofNullable(exchange.uri().getRawQuery()).flatMap(query -> Stream.of(query.split("&")));
+    }
+}

@@ -1,0 +1,49 @@
+package dev.banyan.server.mirror.pushed;
+
+import dev.banyan.server.mirror.oci.ImageName;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.util.regex.Pattern;
+
+/**
+ * The name of a pushed image, as it follows {@code localhost:PORT/} in a pull. The registries that Docker and podman add to a short name are left out; any
+ * other is the first part of the repository.
+ *
+ * @param reference a tag or a digest
+ */
+public record PushedName(String repository, String reference) {
+    private static final Pattern TAG = Pattern.compile("\\w[\\w.-]{0,127}");
+    private static final Pattern IMPLIED =
+            Pattern.compile("docker\\.io|index\\.docker\\.io|(localhost|127\\.0\\.0\\.1)(:\\d+)?");
+
+    /** Reads a name as {@link ImageName#parse} does, or throws {@link IllegalArgumentException}. */
+    public static PushedName parse(String text) {
+        ImageName name = ImageName.parse(text);
+        String repository = repositoryOf(name.registry(), name.repository());
+        if (RegistryPath.parse(new RegistryPath(repository, RegistryPath.MANIFESTS, name.reference()).toString())
+                .isEmpty()) {
+            throw new IllegalArgumentException(
+                    "'" + text + "' cannot be the name of a pushed image; use one such as team/app:1.2");
+        }
+        return new PushedName(repository, name.reference());
+    }
+
+    /** The same for a name that must not have a digest. */
+    public static PushedName parseTag(String text) {
+        PushedName name = parse(text);
+        if (!TAG.matcher(name.reference()).matches()) {
+            throw new IllegalArgumentException("'" + text + "' has no valid tag; write it as team/app:1.2");
+        }
+        return name;
+    }
+
+    static String repositoryOf(String registry, String path) {
+        return IMPLIED.matcher(registry).matches()
+                ? path.replaceFirst("^(docker\\.io/)?(library/(?=[^/]*$))?", "")
+                : registry.replace(':', '_') + "/" + path;
+    }
+
+    @Override
+    public String toString() {
+        return repository + (reference.contains(":") ? "@" : ":") + reference;
+    }
+}

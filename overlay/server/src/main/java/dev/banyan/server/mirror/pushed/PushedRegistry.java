@@ -1,0 +1,95 @@
+package dev.banyan.server.mirror.pushed;
+
+import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.config.Registry;
+import dev.banyan.server.mirror.oci.ErrorResponse;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import dev.banyan.server.mirror.setup.DockerDaemon;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Routes the requests for pushed images. The node is their registry: they are served on {@code banyan.mirror.port} to requests that name no other one, and
+ * under the name of another registry only if {@code banyan.mirror.pushed-names} says so.
+ *
+ * @param images those of a repository that this member is to serve, the newest first
+ */
+public record PushedRegistry(MirrorSettings settings, Function<String, List<ServedImage>> images) {
+    private static final Logger LOG = LoggerFactory.getLogger(PushedRegistry.class);
+
+    /** Returns false if nothing was sent, because the request is for a mirrored registry. */
+    public boolean serve(HttpExchange exchange, int port) throws IOException {
+        Optional<String> registry = Optional.ofNullable(settings.ports().get(port))
+                .map(Registry::name)
+                .or(() -> RegistryQuery.namespace(exchange).map(name -> name.toLowerCase(Locale.ROOT)))
+                .filter(name -> !Loopback.isAt(port, name));
+        Optional<RegistryPath> path = RegistryPath.parse(exchange.uri().getPath());
+        if (registry.isPresent()) {
+            return path.isPresent()
+                    && isOverridden(registry.get(), path.get())
+                    && pull(exchange, registry.get(), path.get()).serve();
+        }
+        exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
+        if (path.isPresent()
+                && mayMeanDockerHub(exchange, path.get())
+                && !isOverridden(Registry.DOCKER_HUB, path.get())) {
+            ErrorResponse.send(
+                    exchange,
+                    Status.NOT_FOUND,
+                    "this may be a request for Docker Hub; Docker's registry-mirrors must name a port of"
+                            + " banyan.mirror.ports, and a pushed image is named without library/");
+            return true;
+        }
+        if (exchange.uri().getPath().matches("/v2/?")) {
+            exchange.respond(Status.OK, 0);
+            return true;
+        }
+        if (path.isPresent() && !pull(exchange, "localhost", path.get()).serve()) {
+            ErrorResponse.send(
+                    exchange,
+                    Status.NOT_FOUND,
+                    new PushedName(path.get().name(), path.get().reference())
+                            + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'");
+        }
+        return path.isPresent();
+    }
+
+    /** Docker sends the same request to a mirror of Docker Hub as to a registry, so only the name or its configuration can tell. */
+    private boolean mayMeanDockerHub(HttpExchange exchange, RegistryPath path) {
+        if (!exchange.header("User-Agent").orElse("").startsWith("docker/")
+                || !path.name().matches("[^./]+/.+")) {
+            return false;
+        }
+        try {
+            return path.name().matches("library/[^/]+")
+                    || DockerDaemon.read(Path.of("/etc"))
+                            .mirrors()
+                            .contains(exchange.header("Host").orElse(""));
+        } catch (IOException e) {
+            LOG.debug("cannot read Docker's mirrors", e);
+            return false;
+        }
+    }
+
+    /** A list of only the pushed tags would hide those of the registry. */
+    private boolean isOverridden(String registry, RegistryPath path) {
+        return !path.kind().equals(PushedPull.TAGS)
+                && settings.pushedNames().stream()
+                        .anyMatch(prefix -> (registry + "/" + path.name() + "/").startsWith(prefix + "/"));
+    }
+
+    private PushedPull pull(HttpExchange exchange, String registry, RegistryPath path) {
+        return new PushedPull(exchange, path, images.apply(PushedName.repositoryOf(registry, path.name())));
+    }
+}

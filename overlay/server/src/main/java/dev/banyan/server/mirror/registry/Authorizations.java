@@ -1,0 +1,53 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.digest.Sha256;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The recent checks of blob requests at one registry. A check holds for one blob of one repository: the cache is shared by all repositories,
+ * and a manifest can name any digest. Only hashes of the credentials are kept. Thread-safe.
+ */
+final class Authorizations {
+    private static final int ENTRIES_MAX = 4096;
+
+    private record Check(long startNanos, CompletableFuture<OptionalLong> bytes) {}
+
+    private final Duration lifetime;
+    private final Map<String, Check> checks = new LinkedHashMap<>();
+
+    /** @param lifetime zero disables reuse */
+    Authorizations(Duration lifetime) {
+        this.lifetime = lifetime;
+    }
+
+    boolean areReused() {
+        return !lifetime.isZero();
+    }
+
+    /**
+     * Records a check that may still be running.
+     *
+     * @param request the blob's URL and the credentials
+     * @param bytes completes with the blob's size if the registry allows the request, and empty otherwise
+     */
+    synchronized void add(String request, long startNanos, CompletableFuture<OptionalLong> bytes) {
+        if (areReused()) {
+            checks.put(Sha256.hex(request), new Check(startNanos, bytes));
+        }
+        if (checks.size() > ENTRIES_MAX) {
+            checks.remove(checks.keySet().iterator().next());
+        }
+    }
+
+    /** Returns the check of the same request, unless it has expired. Using a check does not extend it. */
+    synchronized Optional<CompletableFuture<OptionalLong>> find(String request, long nowNanos) {
+        return Optional.ofNullable(checks.get(Sha256.hex(request)))
+                .filter(check -> nowNanos - check.startNanos() < lifetime.toNanos())
+                .map(Check::bytes);
+    }
+}

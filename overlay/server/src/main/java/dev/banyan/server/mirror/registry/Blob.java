@@ -1,0 +1,118 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.ByteRange;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.ErrorResponse;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A layer or a configuration with a SHA-256 digest. */
+record Blob(Pull pull, RegistryPath path) implements Resource {
+    /** The statuses of servers that do not support HEAD, or whose signed URLs are valid for GET only. */
+    private static final Set<Integer> HEAD_REFUSED = Set.of(
+            Status.BAD_REQUEST, Status.FORBIDDEN, Status.NOT_FOUND, Status.METHOD_NOT_ALLOWED, Status.NOT_IMPLEMENTED);
+
+    private static final Pattern TOTAL = Pattern.compile("bytes 0-0/(\\d{1,18})");
+
+    @Override
+    public URI uri() {
+        return pull.uri(path);
+    }
+
+    @Override
+    public boolean serveShared() throws IOException {
+        boolean hasSeveralRanges = exchange().header("Range").orElse("").contains(",");
+        return !exchange().isHead() && !hasSeveralRanges && send(false);
+    }
+
+    @Override
+    public boolean serveCached() throws IOException {
+        return send(true);
+    }
+
+    @Override
+    public boolean servePublic() throws IOException {
+        return pull.client().publicImages().find(path).isPresent() && send(true);
+    }
+
+    @Override
+    public void relay(OriginAnswer answer) throws IOException {
+        if (exchange().isHead() && HEAD_REFUSED.contains(answer.status()) && headByGet()) {
+            return;
+        }
+        if (answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT) {
+            // The storage server that a registry redirects to does not send it.
+            exchange().responseHeaders().set(Relay.DIGEST, path.reference());
+        }
+        Relay.send(exchange(), answer);
+    }
+
+    /** @return whether a GET of the first byte succeeded, and the HEAD request was answered from it */
+    private boolean headByGet() throws IOException {
+        try (OriginAnswer first = pull.get(uri(), new ByteRange(0, 1))) {
+            Matcher total = TOTAL.matcher(first.header("Content-Range").orElse(""));
+            if (first.status() == Status.OK) {
+                respond(Status.OK, Relay.length(first));
+            } else if (first.status() == Status.PARTIAL_CONTENT) {
+                respond(Status.OK, total.matches() ? Long.parseLong(total.group(1)) : HttpExchange.UNKNOWN_LENGTH);
+            }
+            return exchange().isCommitted();
+        }
+    }
+
+    private boolean send(boolean onlyCached) throws IOException {
+        FetchedContent content = onlyCached ? pull.fetch(path, true) : pull.fetchBlob(path);
+        if (exchange().isHead()) {
+            respond(Status.OK, content.bytes());
+            return true;
+        }
+        Optional<ByteRange> asked = exchange().header("Range").flatMap(text -> ByteRange.parse(text, content.bytes()));
+        if (asked.isPresent() && !asked.get().isSatisfiable()) {
+            if (!onlyCached && content.available() < content.bytes()) {
+                // Until the download is verified, the length is only what the registry said to HEAD.
+                return false;
+            }
+            exchange().responseHeaders().set("Content-Range", asked.get().response(content.bytes()));
+            ErrorResponse.send(exchange(), Status.RANGE_NOT_SATISFIABLE, "the blob has " + content.bytes() + " bytes");
+            return true;
+        }
+        ByteRange range = asked.orElse(new ByteRange(0, content.bytes()));
+        try (BlobReader reader = new BlobReader(pull, path, content, range, onlyCached)) {
+            byte[] buffer = new byte[(int) Math.min(Relay.BUFFER_BYTES, range.bytes())];
+            // Before the status is sent, a failure can still be answered with the registry's own response.
+            int count = reader.readFirst(buffer);
+            exchange()
+                    .responseHeaders()
+                    .set(MirroredHeaders.SOURCE, reader.source().name());
+            asked.ifPresent(part -> exchange().responseHeaders().set("Content-Range", part.response(content.bytes())));
+            respond(asked.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
+            for (; count >= 0; count = reader.read(buffer)) {
+                exchange().write(buffer, count);
+            }
+        }
+        return true;
+    }
+
+    private void respond(int status, long bytes) throws IOException {
+        exchange()
+                .responseHeaders()
+                .set("Accept-Ranges", "bytes")
+                .set("Content-Type", "application/octet-stream")
+                .set(Relay.DIGEST, path.reference());
+        exchange().respond(status, bytes);
+    }
+
+    private HttpExchange exchange() {
+        return pull.exchange();
+    }
+}

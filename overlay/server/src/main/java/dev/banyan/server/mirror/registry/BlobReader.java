@@ -1,0 +1,212 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.FetchedContent.From;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.server.mirror.common.ByteRange;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.security.MessageDigest;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.locks.LockSupport;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads a range of a blob for one response. The bytes come from the group, but from the registry if the range is far ahead of the group's
+ * download or the group fails midway. Used by the handler's thread only.
+ */
+final class BlobReader implements Closeable {
+    private static final Logger LOG = LoggerFactory.getLogger(BlobReader.class);
+
+    /** A range that starts within this distance of the download waits for it. */
+    private static final long NEAR_BYTES = 256 * 1024;
+    /** So does a range that the download reaches within this time at its current rate. */
+    private static final Duration NEAR = Duration.ofSeconds(2);
+
+    private static final Duration RATE_SAMPLE = Duration.ofMillis(200);
+    /** Range requests that continue one response; each but the first needs progress since the one before. */
+    private static final int RESUMES_MAX = 8;
+
+    private final Pull pull;
+    private final RegistryPath path;
+    private final FetchedContent content;
+    private final ByteRange range;
+    private final boolean onlyCached;
+    private final boolean isUnverified;
+    /** Of a whole blob that is still being downloaded. If that fails its check, continuing from the registry must not hide it. */
+    private final Optional<MessageDigest> digest;
+
+    private InputStream stream = InputStream.nullInputStream();
+    private boolean isFromRegistry;
+    private long position;
+    private long resumedAt = -1;
+    private int resumeCount;
+
+    /** @param onlyCached whether the registry must not be asked */
+    BlobReader(Pull pull, RegistryPath path, FetchedContent content, ByteRange range, boolean onlyCached) {
+        this.pull = pull;
+        this.path = path;
+        this.content = content;
+        this.range = range;
+        this.onlyCached = onlyCached;
+        this.isUnverified = content.available() < content.bytes();
+        this.digest =
+                isUnverified && range.bytes() == content.bytes() ? Optional.of(Sha256.create()) : Optional.empty();
+        this.position = range.from();
+    }
+
+    /** Where the bytes come from at the moment. */
+    From source() {
+        return isFromRegistry ? From.ORIGIN : content.from();
+    }
+
+    /**
+     * Chooses the source and reads the first bytes.
+     *
+     * @return the number of bytes, or -1 if the range is empty
+     * @throws GroupException if the source fails
+     */
+    int readFirst(byte[] buffer) throws IOException {
+        // The group withholds only the end of an unverified blob, so a range without the end needs the whole blob.
+        boolean needsWhole = isUnverified && range.to() < content.bytes();
+        long needed = needsWhole ? content.bytes() : position - NEAR_BYTES;
+        boolean isOpen = !onlyCached && !arrivesSoon(needed) && openRegistry(false);
+        try {
+            if (!isOpen) {
+                stream = openGroup(needsWhole);
+            }
+            return verified(buffer, readSource(buffer));
+        } catch (IOException e) {
+            throw new GroupException(e);
+        }
+    }
+
+    private InputStream openGroup(boolean whenVerified) throws IOException {
+        if (whenVerified) {
+            try (InputStream end = content.stream(content.bytes() - 1)) {
+                end.readAllBytes();
+            }
+            if (content.available() < content.bytes()) {
+                // A second read would fetch evicted segments again, and stop before the digest check.
+                throw new IOException("the verified blob does not fit into the cache");
+            }
+        }
+        return content.stream(position);
+    }
+
+    /**
+     * Reads the next bytes.
+     *
+     * @return the number of bytes, or -1 at the end of the range
+     * @throws IOException if no source has the rest, or instead of the last bytes of a blob that does not match its digest
+     */
+    int read(byte[] buffer) throws IOException {
+        try {
+            return verified(buffer, readResuming(buffer));
+        } catch (IOException e) {
+            LOG.warn("aborting the response for {} at byte {}: {}", path, position, e.getMessage());
+            throw e;
+        }
+    }
+
+    private int readResuming(byte[] buffer) throws IOException {
+        while (true) {
+            try {
+                return readSource(buffer);
+            } catch (IOException e) {
+                // Without a digest, nothing would check the bytes that the group has delivered so far.
+                boolean isTrusted = isFromRegistry || !isUnverified || digest.isPresent();
+                if (onlyCached
+                        || !isTrusted
+                        || position == resumedAt
+                        || ++resumeCount > RESUMES_MAX
+                        || !openRegistry(true)) {
+                    throw e;
+                }
+                resumedAt = position;
+                LOG.info("continuing {} from the registry at byte {}: {}", path, position, e.getMessage());
+            }
+        }
+    }
+
+    private int readSource(byte[] buffer) throws IOException {
+        if (position == range.to()) {
+            return -1;
+        }
+        int count = stream.read(buffer, 0, (int) Math.min(buffer.length, range.to() - position));
+        if (count < 0) {
+            throw new EOFException("the blob ended after " + position + " of " + content.bytes() + " bytes");
+        }
+        position += count;
+        return count;
+    }
+
+    private int verified(byte[] buffer, int count) throws IOException {
+        if (count > 0 && digest.isPresent()) {
+            digest.get().update(buffer, 0, count);
+            if (position == range.to() && !Sha256.text(digest.get().digest()).equalsIgnoreCase(path.reference())) {
+                throw new IOException("the content does not match its digest");
+            }
+        }
+        return count;
+    }
+
+    /** Lazy pulls read the index at the end of a layer first. Clients that fetch ranges in parallel should still share a fast download. */
+    private boolean arrivesSoon(long needed) {
+        long available = content.available();
+        for (long samples = NEAR.dividedBy(RATE_SAMPLE); available < needed; samples--) {
+            LockSupport.parkNanos(RATE_SAMPLE.toNanos());
+            long before = available;
+            available = content.available();
+            if (needed - available > Math.max(0, available - before) * (samples - 1)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /**
+     * Switches to the registry at the current position.
+     *
+     * @param maySkip whether to read up to the position if the registry ignores the range
+     * @return false if the registry does not deliver the range
+     */
+    private boolean openRegistry(boolean maySkip) throws IOException {
+        OriginAnswer answer;
+        try {
+            answer = pull.get(pull.uri(path), new ByteRange(position, range.to()));
+        } catch (OriginException e) {
+            LOG.debug("the registry does not deliver a range of {}", path, e);
+            return false;
+        }
+        boolean isRange = answer.status() == Status.PARTIAL_CONTENT
+                && answer.header("Content-Range")
+                        .orElse("")
+                        .matches("bytes " + position + "-\\d+/(\\*|" + content.bytes() + ")");
+        boolean isEncoded =
+                !answer.header("Content-Encoding").orElse("identity").equalsIgnoreCase("identity");
+        if (isEncoded || !(isRange || (maySkip && answer.status() == Status.OK))) {
+            answer.close();
+            return false;
+        }
+        InputStream former = stream;
+        stream = answer.body();
+        isFromRegistry = true;
+        former.close();
+        stream.skipNBytes(isRange ? 0 : position);
+        return true;
+    }
+
+    @Override
+    public void close() throws IOException {
+        stream.close();
+    }
+}

@@ -1,0 +1,147 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.Bundles;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.config.Registry;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.regex.Pattern;
+
+/**
+ * Delivers content only after the registry has granted this client a GET of its first byte. Proxies and download policies in front of a
+ * registry may allow HEAD to clients that must not read.
+ */
+record CheckedDownloads(GroupDownloads group, FetchResources origins, PublicImages publicImages)
+        implements GroupDownloads {
+    private static final Pattern MANIFEST_PATH = Pattern.compile(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
+
+    /** They may concern the range, and not the client. */
+    private static final Set<Integer> RANGE_REFUSED =
+            Set.of(Status.BAD_REQUEST, Status.RANGE_NOT_SATISFIABLE, Status.NOT_IMPLEMENTED);
+
+    /** The registry has answered the check with an error. */
+    static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        final int status;
+
+        /** The {@code Retry-After} header; empty if there is none. */
+        final String retryAfter;
+
+        RefusedException(OriginAnswer answer) {
+            super("the registry returned " + answer.status());
+            this.status = answer.status();
+            this.retryAfter = answer.header("Retry-After").orElse("");
+        }
+    }
+
+    /** Sends the cheapest request that proves read access, and returns the closed response. Blocking. */
+    static OriginAnswer check(Origin origin, OriginRequest request) throws OriginException {
+        boolean isManifest = MANIFEST_PATH.matcher(request.url().path()).matches();
+        // Docker Hub authorizes HEAD like GET, and counts each GET of a manifest as a pull.
+        boolean isCounted = isManifest && request.url().host().endsWith("." + Registry.DOCKER_HUB);
+        OriginAnswer answer = isCounted
+                ? origin.send(request, "HEAD", Map.of())
+                : origin.send(request, "GET", Map.of("Range", "bytes=0-0"));
+        answer.close();
+        if (RANGE_REFUSED.contains(answer.status())) {
+            answer = origin.send(request, "GET", Map.of());
+            answer.close();
+        }
+        return answer;
+    }
+
+    static boolean isGranted(OriginAnswer answer) {
+        return answer.status() == Status.OK || answer.status() == Status.PARTIAL_CONTENT;
+    }
+
+    @Override
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options) {
+        return options.onlyFromGroup()
+                ? group.fetch(uri, options)
+                : checked(uri, options)
+                        .thenCompose(
+                                found -> found.map(group::fetchAuthorized).orElseGet(() -> group.fetch(uri, options)));
+    }
+
+    @Override
+    public CompletionStage<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+        return checked(uri, options).thenCompose(found -> {
+            if (found.isEmpty()) {
+                return group.fetchOfLength(uri, options, bytes);
+            }
+            return found.get().bytes() == bytes
+                    ? group.fetchAuthorized(found.get())
+                    : CompletableFuture.failedFuture(
+                            new OverlayException("it does not have the expected " + bytes + " bytes"));
+        });
+    }
+
+    @Override
+    public CompletionStage<FetchedContent> fetchAuthorized(OriginContent content) {
+        return group.fetchAuthorized(content);
+    }
+
+    @Override
+    public Optional<Bundles> bundles() {
+        return group.bundles();
+    }
+
+    /** Under the lease of a bundle, this client's GET of the whole blob is both the check and the download. Returns the closed response. */
+    private OriginAnswer checkOrDownload(OriginRequest request) throws IOException {
+        Optional<Bundles> bundles = bundles();
+        Optional<Bundles.PartDownload> leased =
+                bundles.isPresent() && request.digest().isPresent()
+                        ? bundles.get().beginDownload(request.digest().get())
+                        : Optional.empty();
+        if (leased.isEmpty()) {
+            return check(origins.origin(), request);
+        }
+        try (Bundles.PartDownload download = leased.get();
+                OriginAnswer answer = origins.origin().send(request, "GET", Map.of())) {
+            if (answer.status() == Status.OK) {
+                download.store(origins.origin().opened(request, answer));
+            }
+            return answer;
+        }
+    }
+
+    /** Completes with empty if the response grants access, but does not describe the content. */
+    private CompletionStage<Optional<OriginContent>> checked(URI uri, FetchOptions options) {
+        return CompletableFuture.completedFuture(Origin.request(uri, options))
+                .thenApplyAsync(
+                        request -> {
+                            try {
+                                OriginAnswer answer = checkOrDownload(request);
+                                publicImages.observe(request, answer);
+                                if (!isGranted(answer)) {
+                                    throw new RefusedException(answer);
+                                }
+                                // A single byte may be the range, sent without saying so.
+                                return Optional.of(origins.origin().describe(request, answer))
+                                        .filter(found -> found.restriction().isEmpty()
+                                                && found.length().orElse(0) > 1)
+                                        .map(found -> new OriginContent(request, found));
+                            } catch (IOException e) {
+                                throw new CompletionException(e);
+                            }
+                        },
+                        origins.blocking());
+    }
+}

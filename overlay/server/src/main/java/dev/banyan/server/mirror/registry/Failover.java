@@ -1,0 +1,251 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.ErrorResponse;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Serves one request so that a pull that works without the mirror also works with it. That matters most for podman and CRI-O, which ask
+ * nobody else for blobs once they have the manifest. In order:
+ *
+ * <ol>
+ *   <li>the content from the group, after the registry has authorized the client;
+ *   <li>the registry's response to the client's own request;
+ *   <li>during an outage, cached content that is public, or any with {@code serve-without-origin};
+ *   <li>the registry's redirect, if this node cannot follow it;
+ *   <li>the failure.
+ * </ol>
+ */
+final class Failover {
+    private static final Logger LOG = LoggerFactory.getLogger(Failover.class);
+
+    /** With {@code serve-without-origin}, the cache is tried after this wait. Clients give up long before the first-byte timeout. */
+    private static final Duration STALLED_AFTER = Duration.ofSeconds(10);
+
+    private final Pull pull;
+    private final HttpExchange exchange;
+    private final Resource resource;
+    private final boolean withoutOrigin;
+
+    private boolean hasTriedCache;
+    /** Where the registry redirected the client's own request, if this node could not follow. */
+    private Optional<URI> redirect = Optional.empty();
+
+    Failover(Pull pull, Resource resource, boolean withoutOrigin) {
+        this.pull = pull;
+        this.exchange = pull.exchange();
+        this.resource = resource;
+        this.withoutOrigin = withoutOrigin;
+    }
+
+    /** @throws IOException if the response must be aborted */
+    void serve() throws IOException {
+        try {
+            if (pull.client().health().isResponsive()) {
+                serveResponsive();
+            } else {
+                serveUnresponsive();
+            }
+        } catch (OriginException e) {
+            if (exchange.isCommitted()) {
+                throw e;
+            }
+            if (!e.isOutage() || !serveCached(String.valueOf(e.getMessage()), e.status())) {
+                fail(e);
+            }
+        }
+    }
+
+    private void serveResponsive() throws IOException {
+        pull.limitWait(withoutOrigin ? Optional.of(STALLED_AFTER) : Optional.empty());
+        try {
+            serveFromRegistry();
+        } catch (Pull.StalledException e) {
+            pull.client().health().stalled();
+            serveUnresponsive();
+        }
+    }
+
+    private void serveUnresponsive() throws IOException {
+        if (serveCached("the registry does not respond", 0)) {
+            return;
+        }
+        if (pull.client().health().isDown() && canClientFallBack()) {
+            String message = "the registry did not respond to an earlier request, and still does not" + outageAdvice();
+            pull.client().warn(message);
+            ErrorResponse.send(exchange, Status.SERVICE_UNAVAILABLE, message);
+            return;
+        }
+        pull.limitWait(Optional.empty());
+        serveFromRegistry();
+    }
+
+    /** Of the clients that get a blob request refused, only containerd, which names the registry, tries the next host. */
+    private boolean canClientFallBack() {
+        return !(resource instanceof Blob) || RegistryQuery.namespace(exchange).isPresent();
+    }
+
+    private void serveFromRegistry() throws IOException {
+        if (serveShared()) {
+            return;
+        }
+        try (OriginAnswer answer = forward()) {
+            boolean isRegistry = Origin.isSameServer(resource.uri(), answer.uri());
+            if (answer.status() == Status.UNAUTHORIZED && !isRegistry) {
+                leaveToClient(answer.uri());
+            } else if (!Status.isOutage(answer.status())
+                    || !serveCached("the registry returned " + answer.status(), answer.status())) {
+                exchange.responseHeaders().set("WWW-Authenticate", isRegistry ? challenges(answer) : List.of());
+                resource.relay(answer);
+            }
+        }
+    }
+
+    /**
+     * Podman requests its token for the repository name that it knows, which lacks the project. It adopts the registry's scope
+     * only if the challenge names this error.
+     */
+    private List<String> challenges(OriginAnswer answer) {
+        List<String> fields = answer.headers("WWW-Authenticate");
+        boolean lacksProject = pull.registry().hasApiPath()
+                && RegistryQuery.namespace(exchange).isEmpty();
+        return lacksProject
+                ? fields.stream().map(Challenge::withInsufficientScope).toList()
+                : fields;
+    }
+
+    /**
+     * The registry is a redirector for another one that wants a token. Its challenge is not relayed: the client would answer it with the
+     * first registry's password, and the token would not be forwarded across the redirect.
+     */
+    private void leaveToClient(URI target) throws IOException {
+        String message = Challenge.foreign(target) + "; mirror that registry instead";
+        pull.client().warn(message);
+        if (resource instanceof Blob) {
+            redirect(target);
+        } else {
+            ErrorResponse.send(exchange, Status.BAD_GATEWAY, message);
+        }
+    }
+
+    private void redirect(URI target) throws IOException {
+        exchange.responseHeaders().set("Location", target.toASCIIString());
+        exchange.respond(Status.TEMPORARY_REDIRECT, 0);
+    }
+
+    private boolean serveShared() throws IOException {
+        try {
+            return resource.serveShared();
+        } catch (GroupException | OriginException e) {
+            if (exchange.isCommitted()) {
+                throw e;
+            }
+            if (e.getCause() instanceof CheckedDownloads.RefusedException refusal) {
+                return honourDelay(refusal);
+            }
+            Optional<OriginException> origin = OriginException.in(e);
+            if (origin.isPresent() && !isWorthRepeating(origin.get())) {
+                throw origin.get();
+            }
+            if (origin.isEmpty()) {
+                LOG.warn("relaying {} without the group: {}", exchange.uri().getRawPath(), e.getMessage());
+            }
+            return false;
+        }
+    }
+
+    /** Responds if the registry has asked for a delay. Otherwise the client's own request gets the registry's whole response. */
+    private boolean honourDelay(CheckedDownloads.RefusedException refusal) throws IOException {
+        boolean asksToWait = Status.isOutage(refusal.status) && !refusal.retryAfter.isEmpty();
+        String message = String.valueOf(refusal.getMessage());
+        if (asksToWait && !serveCached(message, refusal.status)) {
+            pull.client().warn(message);
+            exchange.responseHeaders().set("Retry-After", refusal.retryAfter);
+            ErrorResponse.send(exchange, refusal.status, message);
+        }
+        return asksToWait;
+    }
+
+    /**
+     * The failed request was not the client's own (often a HEAD), so the client's may still succeed. But it must not ignore a delay that
+     * the registry asked for, or double a timeout that the user set.
+     */
+    private static boolean isWorthRepeating(OriginException failure) {
+        boolean isTimeout = failure.getCause() instanceof InterruptedIOException;
+        boolean asksToWait = failure.isOutage() && failure.retryAfter().isPresent();
+        return !asksToWait && (!isTimeout || failure.location().isPresent());
+    }
+
+    private OriginAnswer forward() throws IOException {
+        try {
+            return pull.forward(resource.uri());
+        } catch (OriginException e) {
+            // Blobs only: the client verifies their digest, whatever TLS checks it skips for an insecure mirror.
+            redirect = e.location().filter(location -> resource instanceof Blob);
+            throw e;
+        }
+    }
+
+    /** Returns whether a response was sent. The status is the registry's, or 0 if it has sent none. */
+    private boolean serveCached(String outage, int status) throws IOException {
+        // A rate limit concerns one client, whose other routes may know the current tag.
+        boolean isAllowed =
+                withoutOrigin || (pull.client().publicImages().areKept() && status != Status.TOO_MANY_REQUESTS);
+        if (!isAllowed || hasTriedCache || MirroredHeaders.demands(exchange, "no-cache")) {
+            return false;
+        }
+        hasTriedCache = true;
+        pull.limitWait(Optional.empty());
+        pull.client()
+                .warn(outage
+                        + (withoutOrigin
+                                ? "; serving cached content without authorization"
+                                : "; serving only cached public images"));
+        try {
+            return withoutOrigin ? resource.serveCached() : resource.servePublic();
+        } catch (GroupException e) {
+            if (exchange.isCommitted()) {
+                throw e;
+            }
+            LOG.debug("{} is not cached", exchange.uri().getRawPath(), e);
+            return false;
+        }
+    }
+
+    private void fail(OriginException failure) throws IOException {
+        String message = failure.getMessage() + advice(failure);
+        if (redirect.isPresent()) {
+            pull.client().warn(message + "; redirecting the client there");
+            redirect(redirect.get());
+        } else {
+            pull.client().warn(message);
+            ErrorResponse.send(exchange, failure, message);
+        }
+    }
+
+    private String advice(OriginException failure) {
+        if (failure.isPlainHttp() && failure.location().isEmpty()) {
+            return "; for a registry without TLS, write http:// before its name in banyan.mirror";
+        }
+        return failure.isOutage() && redirect.isEmpty() ? outageAdvice() : "";
+    }
+
+    private String outageAdvice() {
+        return withoutOrigin
+                ? "; no member has this content cached"
+                : "; set banyan.mirror.serve-without-origin = on to serve all cached images during an outage";
+    }
+}

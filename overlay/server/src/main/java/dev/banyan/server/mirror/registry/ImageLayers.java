@@ -1,0 +1,192 @@
+package dev.banyan.server.mirror.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.bulk.coordinator.Bundle;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** The layers of the manifests that one registry has served recently. They guide bundles and read-ahead, and authorize nothing. Thread-safe. */
+final class ImageLayers {
+    private static final int IMAGES_MAX = 64;
+    private static final int LAYERS_MAX = 1024;
+    private static final Duration REMEMBERED = Duration.ofMinutes(10);
+
+    /** Together, these bound what is downloaded in vain if a client stops. */
+    private static final int READ_AHEAD_LAYERS = 32;
+
+    private static final long READ_AHEAD_LAYER_BYTES = 1 << 20;
+
+    /** A client that has requested fewer consecutive layers may already have the others. */
+    private static final int RUN_MIN = 4;
+
+    /** Without read-ahead, a bundle starts when the client is at most this many layers before it. */
+    private static final int BUNDLE_LEAD_LAYERS = 12;
+
+    /** A layer, with the size that its manifest states. */
+    record Layer(RegistryPath path, long bytes) {}
+
+    /** One pull of a manifest. */
+    private static final class Image {
+        final List<Layer> layers = new ArrayList<>();
+        final Map<RegistryPath, Integer> indexes = new HashMap<>();
+        final BitSet requested = new BitSet();
+        final long servedNanos;
+
+        /** A hash of the credentials to which the registry has served the manifest. */
+        final String client;
+
+        /** The layers of the bundles that have not started. Their bounds depend only on the manifest, so that nodes share their transfers. */
+        final Deque<BitSet> bundles = new ArrayDeque<>();
+
+        /** Empty once it has been read ahead. Some clients request it after the last layer. */
+        Optional<Layer> config = Optional.empty();
+
+        private long lastBundleBytes;
+
+        Image(long servedNanos, String client) {
+            this.client = client;
+            this.servedNanos = servedNanos;
+        }
+
+        void add(Layer layer) {
+            int index = layers.size();
+            if (index == LAYERS_MAX || indexes.putIfAbsent(layer.path(), index) != null) {
+                return;
+            }
+            layers.add(layer);
+            if (layer.bytes() <= Bundle.PART_BYTES_MAX) {
+                lastBundleBytes += layer.bytes();
+                if (bundles.isEmpty()
+                        || bundles.getLast().cardinality() == Bundle.PARTS_MAX
+                        || lastBundleBytes > Bundle.BYTES_MAX) {
+                    bundles.add(new BitSet());
+                    lastBundleBytes = layer.bytes();
+                }
+                bundles.getLast().set(index);
+            }
+        }
+
+        int indexOf(RegistryPath blob) {
+            return Objects.requireNonNull(indexes.get(blob));
+        }
+    }
+
+    private final LongSupplier nanoClock;
+    private final boolean readsAhead;
+    private final Consumer<List<Bundle.Part>> startBundle;
+
+    /** Newest first. */
+    private final Deque<Image> images = new ArrayDeque<>();
+
+    /**
+     * Creates an empty record.
+     *
+     * @param readsAhead whether layers are checked before their request, which is useful only if that can reuse the check
+     * @param startBundle runs under this object's lock, so that no request for a part overtakes it
+     */
+    ImageLayers(LongSupplier nanoClock, boolean readsAhead, Consumer<List<Bundle.Part>> startBundle) {
+        this.nanoClock = nanoClock;
+        this.readsAhead = readsAhead;
+        this.startBundle = startBundle;
+    }
+
+    /** Records a manifest that a client has received. */
+    synchronized void add(String repository, JsonNode manifest, String credentials) {
+        Image image = new Image(nanoClock.getAsLong(), Sha256.hex(credentials));
+        for (JsonNode layer : manifest.path("layers")) {
+            blobOf(repository, layer).ifPresent(image::add);
+        }
+        image.config =
+                blobOf(repository, manifest.path("config")).filter(blob -> blob.bytes() <= READ_AHEAD_LAYER_BYTES);
+        if (!image.layers.isEmpty()) {
+            images.addFirst(image);
+        }
+        if (images.size() > IMAGES_MAX) {
+            images.removeLast();
+        }
+    }
+
+    private static Optional<Layer> blobOf(String repository, JsonNode descriptor) {
+        RegistryPath path = new RegistryPath(
+                repository,
+                RegistryPath.BLOBS,
+                descriptor.path("digest").asText().toLowerCase(Locale.ROOT));
+        boolean isForeign = descriptor.has("urls");
+        long bytes = descriptor.path("size").asLong();
+        return path.hasDigest() && !isForeign && bytes > 0 ? Optional.of(new Layer(path, bytes)) : Optional.empty();
+    }
+
+    /** Records a request that the registry has yet to authorize. If the same credentials have read the manifest, it acts like {@link #granted}. */
+    synchronized List<Layer> requested(RegistryPath blob, String credentials) {
+        Image image = imageOf(blob).orElse(null);
+        if (image == null) {
+            return List.of();
+        }
+        image.requested.set(image.indexOf(blob));
+        return image.client.equals(Sha256.hex(credentials)) ? granted(blob) : List.of();
+    }
+
+    /** Starts the bundles that follow an authorized request. Returns the layers to read ahead, each once per pull of the manifest. */
+    synchronized List<Layer> granted(RegistryPath blob) {
+        Image image = imageOf(blob).orElse(null);
+        if (image == null) {
+            return List.of();
+        }
+        int current = image.indexOf(blob);
+        if (readsAhead) {
+            int end = Math.min(image.layers.size(), current + 1 + READ_AHEAD_LAYERS);
+            startBundles(image, current + 1, end);
+            List<Layer> following = new ArrayList<>();
+            image.config.ifPresent(following::add);
+            image.config = Optional.empty();
+            for (int index = current + 1; index < end; index++) {
+                Layer layer = image.layers.get(index);
+                if (!image.requested.get(index) && layer.bytes() <= READ_AHEAD_LAYER_BYTES) {
+                    following.add(layer);
+                }
+            }
+            image.requested.set(current, end);
+            return following;
+        }
+        int next = image.requested.nextClearBit(current);
+        int run = next - image.requested.previousClearBit(current) - 1;
+        if (run >= RUN_MIN) {
+            startBundles(image, next, next + Math.min(run, BUNDLE_LEAD_LAYERS));
+        }
+        return List.of();
+    }
+
+    /** Starts the bundles that have a layer in the range. Earlier layers are left out, because the client has skipped them. */
+    private void startBundles(Image image, int from, int to) {
+        for (BitSet bundle : image.bundles) {
+            int first = bundle.nextSetBit(from);
+            if (first >= 0 && first < to) {
+                startBundle.accept(bundle.stream()
+                        .filter(index -> index >= from && !image.requested.get(index))
+                        .mapToObj(image.layers::get)
+                        .map(layer -> new Bundle.Part(layer.path().reference(), (int) layer.bytes()))
+                        .toList());
+                bundle.clear();
+            }
+        }
+    }
+
+    private Optional<Image> imageOf(RegistryPath blob) {
+        long nowNanos = nanoClock.getAsLong();
+        images.removeIf(image -> nowNanos - image.servedNanos >= REMEMBERED.toNanos());
+        return images.stream().filter(image -> image.indexes.containsKey(blob)).findFirst();
+    }
+}

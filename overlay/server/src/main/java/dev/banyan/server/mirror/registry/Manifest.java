@@ -1,0 +1,149 @@
+package dev.banyan.server.mirror.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** A manifest. A HEAD request, which Docker Hub does not count as a pull, resolves it to a digest; the group delivers the bytes. */
+record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
+    /** The size up to which the specification expects clients and registries to support manifests. */
+    static final int BYTES_MAX = 4 << 20;
+
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+
+    @Override
+    public URI uri() {
+        return pull.uri(path);
+    }
+
+    @Override
+    public boolean serveShared() throws IOException {
+        if (pull.exchange().isHead()) {
+            return false;
+        }
+        Optional<Tags.Resolution> resolution;
+        try (OriginAnswer head = pull.head(uri())) {
+            resolution = resolve(head);
+        }
+        return resolution.isPresent() && send(resolution.get(), false);
+    }
+
+    @Override
+    public void relay(OriginAnswer answer) throws IOException {
+        resolve(answer);
+        Relay.send(pull.exchange(), answer);
+    }
+
+    @Override
+    public boolean serveCached() throws IOException {
+        Optional<Tags.Resolution> resolution = tags.last(pull.registry(), path)
+                .or(() -> Optional.of(new Tags.Resolution(path.reference(), "")).filter(any -> path.hasDigest()));
+        return resolution.isPresent() && send(resolution.get(), true);
+    }
+
+    @Override
+    public boolean servePublic() throws IOException {
+        PublicImages known = pull.client().publicImages();
+        // HEAD may have resolved the tag, so the manifest needs its own record.
+        Optional<Tags.Resolution> resolution = known.find(path).flatMap(found -> known.find(byDigest(found.digest())));
+        return resolution.isPresent()
+                && (RegistryQuery.namespace(pull.exchange()).isPresent() || hasOnlyPublicBlobs(resolution.get()))
+                && send(resolution.get(), true);
+    }
+
+    /** Unlike containerd, podman does not try its other mirrors once it has the manifest. */
+    private boolean hasOnlyPublicBlobs(Tags.Resolution resolution) throws IOException {
+        JsonNode manifest;
+        try (InputStream stream = pull.fetch(byDigest(resolution.digest()), true).stream(0)) {
+            manifest = JSON.readTree(stream.readNBytes(BYTES_MAX));
+        } catch (IOException e) {
+            throw new GroupException(e);
+        }
+        return Stream.concat(
+                        Stream.ofNullable(manifest.get("config")),
+                        manifest.path("layers").valueStream())
+                .map(blob -> new RegistryPath(
+                        path.name(), RegistryPath.BLOBS, blob.path("digest").asText()))
+                .allMatch(blob -> blob.hasDigest()
+                        && pull.client().publicImages().find(blob).isPresent());
+    }
+
+    /** Reads and remembers the digest and the media type; empty if the response does not settle both. */
+    private Optional<Tags.Resolution> resolve(OriginAnswer answer) {
+        if (!path.hasDigest() || !CheckedDownloads.isGranted(answer)) {
+            pull.observe(path, answer);
+        }
+        String digest = path.hasDigest()
+                ? path.reference()
+                : answer.header(Relay.DIGEST).orElse("");
+        String type = answer.header("Content-Type").orElse("");
+        if (answer.status() != Status.OK || !byDigest(digest).hasDigest()) {
+            return Optional.empty();
+        }
+        // A generic type may be the default of a server that sets the real one only for GET.
+        boolean isSpecific = type.startsWith("application/vnd.");
+        Tags.Resolution resolution = new Tags.Resolution(digest, type);
+        tags.remember(pull.registry(), path, resolution);
+        return Optional.of(resolution).filter(any -> isSpecific);
+    }
+
+    private RegistryPath byDigest(String digest) {
+        return new RegistryPath(path.name(), RegistryPath.MANIFESTS, digest);
+    }
+
+    /** Reads the whole manifest first, so that a failure, such as a digest that does not match, can still be answered otherwise. */
+    private boolean send(Tags.Resolution resolution, boolean onlyCached) throws IOException {
+        FetchedContent content = pull.fetch(byDigest(resolution.digest()), onlyCached);
+        if (content.bytes() > BYTES_MAX) {
+            return false;
+        }
+        byte[] body;
+        String type;
+        try (InputStream stream = content.stream(0)) {
+            body = stream.readAllBytes();
+            type = resolution.type().isEmpty() ? declaredType(body) : resolution.type();
+        } catch (IOException e) {
+            throw new GroupException(e);
+        }
+        if (!onlyCached) {
+            recordLayers(body);
+        }
+        pull.exchange()
+                .responseHeaders()
+                .set("Content-Type", type)
+                .set(Relay.DIGEST, resolution.digest())
+                .set(MirroredHeaders.SOURCE, content.from().name());
+        pull.exchange().respond(Status.OK, body);
+        return true;
+    }
+
+    private void recordLayers(byte[] body) {
+        try {
+            pull.client().layers().add(path.name(), JSON.readTree(body), pull.credentials());
+        } catch (IOException e) {
+            // The client judges the manifest. Its layers are then requested and authorized one by one.
+        }
+    }
+
+    /** The media type of a manifest that no member has seen a response for, as after a preload. Only OCI manifests may omit the field. */
+    private static String declaredType(byte[] body) throws IOException {
+        JsonNode manifest = JSON.readTree(body);
+        String declared = manifest.path("mediaType").asText();
+        if (declared.matches("[\\w.+-]+/[\\w.+-]+")) {
+            return declared;
+        }
+        return "application/vnd.oci.image." + (manifest.has("manifests") ? "index" : "manifest") + ".v1+json";
+    }
+}

@@ -1,0 +1,81 @@
+package dev.banyan.server.mirror.registry;
+
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The result of a version check through a running node's mirror, which tests the node's own proxy and certificates.
+ *
+ * @param failure why clients would fall back to the registry
+ * @param isUnused whether the node reports that no client has requested an image of this registry
+ */
+public record MirrorProbe(String registry, Optional<String> failure, boolean isUnused) {
+    /** Above the node's connect timeout, so that its reason arrives. */
+    private static final int TIMEOUT_MILLIS = 15_000;
+
+    private static final int ERROR_BYTES_MAX = 8192;
+
+    /** Checks all mirrored registries concurrently. Blocking. */
+    public static List<MirrorProbe> all(MirrorSettings settings) {
+        List<CompletableFuture<MirrorProbe>> probes = new ArrayList<>();
+        settings.containerdPorts()
+                .forEach((registry, port) -> probes.add(CompletableFuture.supplyAsync(
+                        () -> of(registry.name(), port), task -> new Thread(task, "banyan-mirror-probe").start())));
+        return probes.stream().map(CompletableFuture::join).toList();
+    }
+
+    private static MirrorProbe of(String registry, int port) {
+        URI uri = URI.create(
+                "http://127.0.0.1:" + port + "/v2/?ns=" + URLEncoder.encode(registry, StandardCharsets.UTF_8));
+        try {
+            HttpURLConnection connection = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+            try {
+                connection.setConnectTimeout(TIMEOUT_MILLIS);
+                connection.setReadTimeout(TIMEOUT_MILLIS);
+                connection.setRequestProperty("Cache-Control", "no-cache");
+                return new MirrorProbe(
+                        registry, failure(connection), "0".equals(connection.getHeaderField(Ping.REQUEST_COUNT)));
+            } finally {
+                connection.disconnect();
+            }
+        } catch (IOException e) {
+            return new MirrorProbe(
+                    registry,
+                    Optional.of("no response on port " + port + " (" + e.getMessage()
+                            + "); see the node's log, and restart the node if banyan.mirror has changed"),
+                    false);
+        }
+    }
+
+    private static Optional<String> failure(HttpURLConnection connection) throws IOException {
+        int status = connection.getResponseCode();
+        // containerd needs no version check, and some registries have none.
+        boolean lacksCheck = status == Status.NOT_FOUND && connection.getHeaderField(Ping.REQUEST_COUNT) != null;
+        if (status == Status.OK || status == Status.UNAUTHORIZED || lacksCheck) {
+            return Optional.empty();
+        }
+        String plain = "the registry returned status " + status + " to the node; check its access rules";
+        try (InputStream body = connection.getErrorStream()) {
+            byte[] json = body == null ? new byte[0] : body.readNBytes(ERROR_BYTES_MAX);
+            return Optional.of(new JsonMapper()
+                    .readTree(json)
+                    .at("/errors/0/message")
+                    .asText(plain)
+                    .replaceAll("\\p{Cc}", " "));
+        } catch (IOException notJson) {
+            return Optional.of(plain);
+        }
+    }
+}

@@ -1,0 +1,35 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.common.Status;
+import java.io.IOException;
+import java.net.URI;
+
+/** The version check at {@code /v2/}, from which clients learn how to authenticate. */
+record Ping(Pull pull) implements Resource {
+    /** The response header that counts the other requests for this registry since the node started. */
+    static final String REQUEST_COUNT = "Banyan-Request-Count";
+
+    @Override
+    public URI uri() {
+        return pull.registry().ping();
+    }
+
+    @Override
+    public void relay(OriginAnswer answer) throws IOException {
+        Relay.send(pull.exchange(), answer);
+    }
+
+    @Override
+    public boolean serveCached() throws IOException {
+        pull.exchange().responseHeaders().set("Content-Type", "application/json");
+        pull.exchange().respond(Status.OK, 0);
+        return true;
+    }
+
+    @Override
+    public boolean servePublic() throws IOException {
+        return serveCached();
+    }
+}

@@ -1,0 +1,332 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.fetch.origin.core.OriginRequest;
+import dev.banyan.overlay.fetch.origin.core.ResponseHead;
+import dev.banyan.server.mirror.common.Freshness;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.common.StoredResponse;
+import dev.banyan.server.mirror.common.StoredResponses;
+import dev.banyan.server.mirror.config.Registry;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Records the tags, manifests and blobs that one registry has served without credentials, so that they may be served during an outage. A
+ * record holds for one URL, because the cache is shared by all repositories. A client's token does not show whether it is anonymous, so the
+ * node repeats such requests in the background with an anonymous token. A refusal of an anonymous request withdraws all records of
+ * the repository, because a client stops at its first refusal. Blocking; any thread.
+ */
+final class PublicImages {
+    private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
+
+    private static final Logger LOG = LoggerFactory.getLogger(PublicImages.class);
+
+    /** A record is renewed after its lifetime divided by this, and a private repository is checked again. */
+    private static final int REFRESH_DIVISOR = 24;
+
+    /** Further checks are dropped. */
+    private static final int QUEUED_MAX = 256;
+
+    private static final int REPOSITORIES_MAX = 256;
+
+    /** Keeps the records apart from those of an HTTP mirror of the same server, whose clients cannot send a line break. */
+    private static final Map<String, String> VARIANT = Map.of("Accept", "\npublic image");
+
+    private final Registry registry;
+    private final long lifetimeMillis;
+    private final boolean resolvesTags;
+    private final FetchResources origins;
+    private final StoredResponses stored;
+    private final Function<String, CompletionStage<FetchedContent>> kept;
+    private final Executor checker = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.SECONDS,
+            new ArrayBlockingQueue<>(QUEUED_MAX),
+            new DefaultThreadFactory("banyan-mirror-public", true),
+            new ThreadPoolExecutor.DiscardPolicy());
+
+    /** By the URL of the repository; only the checker uses it. */
+    private final Map<String, Access> access = new LinkedHashMap<>();
+
+    /** @param token the headers of an anonymous client; empty if the registry has refused one */
+    private record Access(long sinceMillis, Optional<Map<String, String>> token) {}
+
+    /** @param length that the content must have; empty if the registry has confirmed the digest */
+    private record Grant(String digest, String type, String length) {}
+
+    /**
+     * @param lifetime of a record; zero keeps none
+     * @param resolvesTags whether the records of tags are used. They are unsigned, and unlike a digest, a tag does not verify its content
+     */
+    PublicImages(
+            Registry registry,
+            Duration lifetime,
+            boolean resolvesTags,
+            FetchResources origins,
+            StoredResponses stored,
+            Function<String, CompletionStage<FetchedContent>> kept) {
+        this.registry = registry;
+        this.lifetimeMillis = lifetime.toMillis();
+        this.resolvesTags = resolvesTags;
+        this.origins = origins;
+        this.stored = stored;
+        this.kept = kept;
+    }
+
+    boolean areKept() {
+        return lifetimeMillis > 0;
+    }
+
+    /** Takes note of the registry's response to a client. For a digest, a success must be that of {@link CheckedDownloads#check}. */
+    void observe(OriginRequest request, OriginAnswer answer) {
+        if (!areKept()
+                || Status.isOutage(answer.status())
+                || request.url().query().isPresent()) {
+            return;
+        }
+        String login = request.headers().getOrDefault("Authorization", "");
+        Optional<Grant> granted = granted(request, answer);
+        if (!login.isEmpty()) {
+            boolean isNews = !isLatest(request) && current(request, granted).isEmpty();
+            if (isNews && stored.local(key(request.url())).isPresent()) {
+                withdraw(request);
+            }
+            if (isRefusal(answer) || (isNews && granted.isPresent() && login.matches("(?i)bearer .*"))) {
+                checker.execute(() -> checkAnonymously(request));
+            }
+        } else if (!offersToken(answer)) {
+            update(request, answer);
+        } else if (isDueForRenewal(request.url())) {
+            // If the token server refuses the client, the node sees no further request.
+            checker.execute(() -> checkAnonymously(request));
+        }
+    }
+
+    /** Returns what this node, or else another member, has recorded for a path. */
+    Optional<Tags.Resolution> find(RegistryPath path) {
+        if (!resolvesTags && !path.hasDigest()) {
+            return Optional.empty();
+        }
+        HttpUrl url = HttpUrl.of(registry.at(path.toString()));
+        try (InputStream entry = cached(StoredResponses.keyOf(key(url))).stream(0)) {
+            return grantOf(url, StoredResponse.parse(entry.readNBytes(StoredResponse.LINE_BYTES_MAX)))
+                    .filter(this::isOfCachedContent)
+                    .map(grant -> new Tags.Resolution(grant.digest(), grant.type()));
+        } catch (IOException | CompletionException | OverlayException e) {
+            LOG.debug("{} is not known to be public", path, e);
+            return Optional.empty();
+        }
+    }
+
+    /** A login page has the status 200 too. */
+    private boolean isOfCachedContent(Grant grant) {
+        return grant.length().isEmpty()
+                || grant.length().equals(Long.toString(cached(grant.digest()).bytes()));
+    }
+
+    private FetchedContent cached(String key) {
+        return kept.apply(key).toCompletableFuture().join();
+    }
+
+    /** Clients use 'latest' to get what is current, so an earlier digest would be a wrong result. */
+    private static boolean isLatest(OriginRequest request) {
+        return request.url().lastSegment().equals("latest");
+    }
+
+    private static boolean isRefusal(OriginAnswer answer) {
+        return answer.status() == Status.UNAUTHORIZED || answer.status() == Status.FORBIDDEN;
+    }
+
+    private static boolean offersToken(OriginAnswer answer) {
+        return answer.status() == Status.UNAUTHORIZED
+                && Challenge.parse(answer.headers("WWW-Authenticate")).stream()
+                        .anyMatch(one -> one.scheme().equals("bearer"));
+    }
+
+    private static HttpUrl repository(HttpUrl url) {
+        return HttpUrl.parse(url.toString().replaceFirst("/[^/]*/[^/]*$", "/"));
+    }
+
+    private static OriginRequest key(HttpUrl url) {
+        return new OriginRequest(url, VARIANT, Optional.empty());
+    }
+
+    /** The clock of another member may be ahead. */
+    private static boolean isYounger(long sinceMillis, long ageMillis) {
+        return Math.abs(System.currentTimeMillis() - sinceMillis) < ageMillis;
+    }
+
+    private boolean isRecent(long sinceMillis) {
+        return isYounger(sinceMillis, lifetimeMillis / REFRESH_DIVISOR);
+    }
+
+    /** Returns empty if the record has expired or was withdrawn. */
+    private Optional<Grant> grantOf(HttpUrl url, StoredResponse known) {
+        boolean isValid = known.freshness().isUsableAt(System.currentTimeMillis())
+                && isYounger(known.receivedMillis(), lifetimeMillis)
+                && !stored.isWithdrawn(key(url), known)
+                && !stored.isWithdrawn(key(repository(url)), known);
+        return isValid
+                ? Optional.of(
+                        new Grant(known.contentKey(), field(known, "Content-Type"), field(known, "Content-Length")))
+                : Optional.empty();
+    }
+
+    private static String field(StoredResponse known, String name) {
+        return String.join("", known.fields().getOrDefault(name, List.of()));
+    }
+
+    private Optional<Grant> granted(OriginRequest request, OriginAnswer answer) {
+        Optional<String> confirmed = answer.header(Relay.DIGEST);
+        Optional<String> digest = request.digest()
+                .or(() -> confirmed)
+                .filter(text -> DIGEST.matcher(text).matches());
+        if (digest.isEmpty()
+                || !CheckedDownloads.isGranted(answer)
+                || answer.responses().stream().anyMatch(this::mayNeedCertificate)) {
+            return Optional.empty();
+        }
+        String type = answer.header("Content-Type")
+                .filter(text -> text.startsWith("application/vnd."))
+                .orElse("");
+        return digest.equals(confirmed)
+                ? Optional.of(new Grant(digest.get(), type, ""))
+                : origins.origin().describe(request, answer).length().stream()
+                        .mapToObj(bytes -> new Grant(digest.get(), type, Long.toString(bytes)))
+                        .findAny();
+    }
+
+    /** A server can request the certificate after the handshake, and a connection can outlive the certificate's file. */
+    private boolean mayNeedCertificate(ResponseHead response) {
+        return origins.hasClientCertificate(response.url())
+                || response.elements("Cache-Control").contains(TlsFiles.AUTHENTICATED);
+    }
+
+    /** Returns this node's record if it is recent and says the same. */
+    private Optional<StoredResponse> current(OriginRequest request, Optional<Grant> granted) {
+        return stored.local(key(request.url()))
+                .filter(known -> isRecent(known.receivedMillis())
+                        && grantOf(request.url(), known).equals(granted));
+    }
+
+    private boolean isDueForRenewal(HttpUrl url) {
+        return stored.local(key(url))
+                .filter(known -> !isRecent(known.receivedMillis()))
+                .flatMap(known -> grantOf(url, known))
+                .isPresent();
+    }
+
+    /** Records the response to an anonymous request. */
+    private void update(OriginRequest request, OriginAnswer answer) {
+        long now = System.currentTimeMillis();
+        if (isRefusal(answer)) {
+            stored.withdraw(key(repository(request.url())), now);
+        }
+        // A digest does not depend on where it is stored, so a redirect counts as the registry's response with the
+        // content.
+        List<ResponseHead> ofRegistry = answer.responses().stream()
+                .filter(head -> request.url().sharesCredentialsWith(head.url()))
+                .map(head -> head.withStatus(Status.OK))
+                .toList();
+        long expiry =
+                Math.min(now + lifetimeMillis, Freshness.of(ofRegistry, now).expiryMillis());
+        Optional<Grant> granted = granted(request, answer);
+        if (granted.isEmpty() || expiry <= now || isLatest(request)) {
+            withdraw(request);
+        } else if (current(request, granted)
+                .filter(known -> known.freshness().expiryMillis() <= expiry)
+                .isEmpty()) {
+            Grant grant = granted.get();
+            Map<String, List<String>> fields =
+                    Map.of("Content-Type", List.of(grant.type()), "Content-Length", List.of(grant.length()));
+            ResponseHead head = new ResponseHead(request.url(), Status.OK, fields, Map.of());
+            stored.put(
+                    key(request.url()),
+                    StoredResponse.of(head, now, new Freshness(now, now, expiry), grant.digest()),
+                    new byte[0]);
+        }
+    }
+
+    private void withdraw(OriginRequest request) {
+        if (current(request, Optional.empty()).isEmpty()) {
+            stored.withdraw(key(request.url()), System.currentTimeMillis());
+        }
+    }
+
+    private void checkAnonymously(OriginRequest request) {
+        String repository = repository(request.url()).toString();
+        Access known = access.get(repository);
+        if (known != null && known.token().isEmpty() && isRecent(known.sinceMillis())) {
+            withdraw(request);
+            return;
+        }
+        Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        Optional.ofNullable(known).flatMap(Access::token).ifPresent(headers::putAll);
+        headers.put("Accept", request.headers().getOrDefault("Accept", "*/*"));
+        try {
+            OriginAnswer answer = checkWithToken(request, headers);
+            access.put(
+                    repository,
+                    new Access(
+                            System.currentTimeMillis(), isRefusal(answer) ? Optional.empty() : Optional.of(headers)));
+            if (access.size() > REPOSITORIES_MAX) {
+                access.remove(access.keySet().iterator().next());
+            }
+            if (!Status.isOutage(answer.status())) {
+                update(request, answer);
+            }
+        } catch (OriginException | OverlayException e) {
+            LOG.debug("cannot check whether {} is public", request, e);
+        }
+    }
+
+    /** Renews the token in the headers if the registry refuses it. */
+    private OriginAnswer checkWithToken(OriginRequest request, Map<String, String> headers) throws OriginException {
+        OriginAnswer answer = check(request, headers);
+        // An expired token need not get a challenge.
+        if (answer.status() == Status.FORBIDDEN && headers.remove("Authorization") != null) {
+            answer = check(request, headers);
+        }
+        if (offersToken(answer) && Origin.isSameServer(registry.base(), answer.uri())) {
+            Optional<String> token = RegistrySession.anonymousToken(origins, registry, answer);
+            if (token.isPresent()) {
+                headers.put("Authorization", token.get());
+                return check(request, headers);
+            }
+        }
+        return answer;
+    }
+
+    private OriginAnswer check(OriginRequest request, Map<String, String> headers) throws OriginException {
+        return CheckedDownloads.check(origins.origin(), new OriginRequest(request.url(), headers, request.digest()));
+    }
+}

@@ -1,0 +1,205 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.mirror.common.ByteRange;
+import dev.banyan.server.mirror.common.MirroredHeaders;
+import dev.banyan.server.mirror.config.Registry;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * One request of a client, and the blocking calls to the registry and the group on its behalf. They carry this client's credentials and no
+ * others, and end when the client disconnects. Used by the handler's thread only.
+ */
+final class Pull {
+    /** The registry has not responded within the limit that {@link #limitWait} set. */
+    static final class StalledException extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
+    private final HttpExchange exchange;
+    private final RegistryClient client;
+    private Optional<Duration> waitLimit = Optional.empty();
+
+    Pull(HttpExchange exchange, RegistryClient client) {
+        this.exchange = exchange;
+        this.client = client;
+    }
+
+    HttpExchange exchange() {
+        return exchange;
+    }
+
+    RegistryClient client() {
+        return client;
+    }
+
+    Registry registry() {
+        return client.registry();
+    }
+
+    /** The URL of a path at the registry, with the client's query. */
+    URI uri(RegistryPath path) {
+        String query = RegistryQuery.withoutNamespace(exchange);
+        return registry().at(path + (query.isEmpty() ? "" : "?" + query));
+    }
+
+    /** Limits how long later calls wait for the registry before the response has begun; empty leaves it to the origin's timeouts. */
+    void limitWait(Optional<Duration> limit) {
+        waitLimit = limit;
+    }
+
+    /** Reports the registry's response for a tag, or its refusal, to the record of public images. */
+    void observe(RegistryPath path, OriginAnswer answer) {
+        client.publicImages()
+                .observe(Origin.request(uri(path), FetchOptions.defaults().withHeaders(headers())), answer);
+    }
+
+    /** Sends the client's own request to the registry. */
+    OriginAnswer forward(URI uri) throws IOException {
+        return ask(uri, exchange.method(), headers("Range", "If-None-Match"));
+    }
+
+    OriginAnswer head(URI uri) throws IOException {
+        return ask(uri, "HEAD", headers());
+    }
+
+    OriginAnswer get(URI uri, ByteRange range) throws IOException {
+        Map<String, String> headers = headers();
+        headers.put("Range", range.request());
+        return ask(uri, "GET", headers);
+    }
+
+    private OriginAnswer ask(URI uri, String method, Map<String, String> headers) throws IOException {
+        return await(client.ask(uri, FetchOptions.defaults().withHeaders(headers), method), OriginAnswer::close);
+    }
+
+    /**
+     * Gets content by its digest through the group.
+     *
+     * @param onlyCached whether to take only what members have, without asking the registry
+     * @throws GroupException if the group cannot deliver it, or the registry refuses it
+     */
+    FetchedContent fetch(RegistryPath path, boolean onlyCached) throws IOException {
+        return shared(client.fetch(uri(path), onlyCached ? options(path).withoutOrigin() : options(path)));
+    }
+
+    /**
+     * Gets a blob through the group, and starts on the small layers that follow it. Each of them needs its own check.
+     */
+    FetchedContent fetchBlob(RegistryPath path) throws IOException {
+        boolean isWhole = exchange.header("Range").isEmpty();
+        if (isWhole) {
+            client.layers().requested(path, credentials()).forEach(this::readAhead);
+        }
+        Optional<CompletableFuture<OptionalLong>> earlier =
+                client.authorizations().find(identity(path), System.nanoTime());
+        OptionalLong bytes = earlier.isPresent() ? await(earlier.get(), unused -> {}) : OptionalLong.empty();
+        FetchedContent content = shared(
+                bytes.isPresent()
+                        ? client.fetchAuthorized(uri(path), options(path), bytes.getAsLong())
+                        : fetchChecked(path, () -> client.fetch(uri(path), options(path))));
+        if (isWhole) {
+            client.layers().granted(path).forEach(this::readAhead);
+        }
+        return content;
+    }
+
+    private void readAhead(ImageLayers.Layer layer) {
+        RegistryPath path = layer.path();
+        if (client.authorizations().find(identity(path), System.nanoTime()).isEmpty()) {
+            var unused = fetchChecked(path, () -> client.fetchOfLength(uri(path), options(path), layer.bytes()));
+        }
+    }
+
+    private CompletableFuture<FetchedContent> fetchChecked(
+            RegistryPath path, Supplier<CompletableFuture<FetchedContent>> request) {
+        long startNanos = System.nanoTime();
+        CompletableFuture<FetchedContent> content = request.get();
+        client.authorizations()
+                .add(
+                        identity(path),
+                        startNanos,
+                        content.thenApply(found -> found.bypassReason().isEmpty()
+                                        ? OptionalLong.of(found.bytes())
+                                        : OptionalLong.empty())
+                                .exceptionally(failure -> OptionalLong.empty()));
+        return content;
+    }
+
+    private String identity(RegistryPath path) {
+        return uri(path) + "\n" + credentials();
+    }
+
+    String credentials() {
+        return exchange.headers("Authorization").toString();
+    }
+
+    private FetchOptions options(RegistryPath path) {
+        return FetchOptions.defaults().withHeaders(headers()).withDigest(path.reference());
+    }
+
+    private FetchedContent shared(CompletableFuture<FetchedContent> request) throws IOException {
+        FetchedContent content = await(request, unused -> {});
+        if (content.bypassReason().isPresent()) {
+            // Each read of such content starts at byte 0; a relayed request can ask for a range.
+            throw new GroupException(content.bypassReason().get());
+        }
+        return content;
+    }
+
+    private Map<String, String> headers(String... more) {
+        return MirroredHeaders.ofRequest(
+                exchange,
+                Stream.concat(Stream.of("Accept", "Authorization"), Stream.of(more))
+                        .toList());
+    }
+
+    /** @param discard releases a result that arrives after the wait has ended */
+    @SuppressWarnings("FutureReturnValueIgnored") // nobody waits for the discarded result
+    private <T> T await(CompletableFuture<T> result, Consumer<T> discard) throws IOException {
+        long limitNanos = waitLimit
+                .filter(limit -> !exchange.isCommitted())
+                .map(Duration::toNanos)
+                .orElse(Long.MAX_VALUE);
+        IOException abandoned;
+        try {
+            CompletableFuture.anyOf(result, exchange.disconnected().toCompletableFuture())
+                    .get(limitNanos, TimeUnit.NANOSECONDS);
+            if (result.isDone()) {
+                return result.get();
+            }
+            abandoned = new IOException("the client has disconnected");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof IOException failure) {
+                throw failure;
+            }
+            throw new IllegalStateException("the request to " + registry().name() + " failed", e);
+        } catch (TimeoutException e) {
+            abandoned = new StalledException();
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            abandoned = new InterruptedIOException();
+        }
+        result.thenAccept(discard);
+        throw abandoned;
+    }
+}

@@ -1,0 +1,183 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginContent;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.Representation;
+import dev.banyan.server.mirror.config.Registry;
+import java.io.IOException;
+import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The mirror's requests to one registry, directly or through the group. They are asynchronous, so that a caller can stop waiting. Their
+ * outcomes feed the registry's {@link RegistryHealth}. Thread-safe.
+ */
+final class RegistryClient {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryClient.class);
+
+    /** Requests without an outcome, each of which holds a thread. More than the server has handlers, so only abandoned ones exceed it. */
+    private static final int PENDING_MAX = 512;
+
+    private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
+
+    private final Registry registry;
+    private final FetchResources origins;
+    private final GroupDownloads group;
+    private final Authorizations authorizations;
+    private final PublicImages publicImages;
+    private final ImageLayers layers;
+    private final RegistryHealth health = new RegistryHealth(System::nanoTime, this::probe);
+    private final Semaphore pending = new Semaphore(PENDING_MAX);
+
+    private final AtomicLong requestCount = new AtomicLong();
+    private long nextWarningNanos = System.nanoTime();
+
+    /** @param reuse how long an authorization is reused */
+    RegistryClient(
+            Registry registry,
+            FetchResources origins,
+            GroupDownloads group,
+            PublicImages publicImages,
+            Duration reuse) {
+        this.publicImages = publicImages;
+        this.authorizations = new Authorizations(reuse);
+        this.registry = registry;
+        this.origins = origins;
+        this.group = group;
+        this.layers = new ImageLayers(
+                System::nanoTime,
+                authorizations.areReused(),
+                parts -> group.bundles().ifPresent(bundles -> bundles.expect(parts)));
+    }
+
+    Registry registry() {
+        return registry;
+    }
+
+    /** The requests of clients other than version checks. */
+    AtomicLong requestCount() {
+        return requestCount;
+    }
+
+    PublicImages publicImages() {
+        return publicImages;
+    }
+
+    ImageLayers layers() {
+        return layers;
+    }
+
+    Authorizations authorizations() {
+        return authorizations;
+    }
+
+    RegistryHealth health() {
+        return health;
+    }
+
+    /** Sends a request to the registry. The future fails with an {@link OriginException} if there is no response. */
+    CompletableFuture<OriginAnswer> ask(URI uri, FetchOptions options, String method) {
+        return tracked(() -> CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return origins.origin().ask(uri, options, method);
+                    } catch (OriginException e) {
+                        throw new CompletionException(e);
+                    }
+                },
+                origins.blocking()));
+    }
+
+    /** Gets content through the group. The future fails with a {@link GroupException}. */
+    CompletableFuture<FetchedContent> fetch(URI uri, FetchOptions options) {
+        Supplier<CompletableFuture<FetchedContent>> request = () -> fromGroup(() -> group.fetch(uri, options));
+        return options.onlyFromGroup() ? request.get() : tracked(request);
+    }
+
+    /** Like {@link #fetch}, but fails without a download if the blob has another size. */
+    CompletableFuture<FetchedContent> fetchOfLength(URI uri, FetchOptions options, long bytes) {
+        return tracked(() -> fromGroup(() -> group.fetchOfLength(uri, options, bytes)));
+    }
+
+    /** Like {@link #fetch}, for a blob of known size, without asking the registry for authorization. */
+    CompletableFuture<FetchedContent> fetchAuthorized(URI uri, FetchOptions options, long bytes) {
+        Representation blob = new Representation(
+                OptionalLong.of(bytes), options.digest().map(Representation.ByDigest::new), Optional.empty());
+        return fromGroup(() -> group.fetchAuthorized(new OriginContent(Origin.request(uri, options), blob)));
+    }
+
+    private static CompletableFuture<FetchedContent> fromGroup(Supplier<CompletionStage<FetchedContent>> request) {
+        try {
+            return request.get().toCompletableFuture().exceptionally(fault -> {
+                throw new CompletionException(new GroupException(unwrap(fault)));
+            });
+        } catch (OverlayException e) {
+            return CompletableFuture.failedFuture(new GroupException(e));
+        }
+    }
+
+    private CompletableFuture<?> probe() {
+        return ask(registry.ping(), FetchOptions.defaults(), "GET").thenAccept(OriginAnswer::close);
+    }
+
+    private <T> CompletableFuture<T> tracked(Supplier<CompletableFuture<T>> request) {
+        if (!pending.tryAcquire()) {
+            return CompletableFuture.failedFuture(
+                    new IOException(registry.name() + " has not responded to " + PENDING_MAX + " requests"));
+        }
+        long startNanos = System.nanoTime();
+        // Composed, so that the permit is also released if starting the request throws.
+        return CompletableFuture.completedFuture(request)
+                .thenCompose(Supplier::get)
+                .whenComplete((result, fault) -> {
+                    pending.release();
+                    record(fault, startNanos);
+                });
+    }
+
+    private void record(@Nullable Throwable fault, long startNanos) {
+        Optional<OriginException> failure = Optional.ofNullable(fault).flatMap(OriginException::in);
+        if (failure.isPresent() && isUnanswered(failure.get())) {
+            health.failed(startNanos);
+        } else if (fault == null
+                || failure.isPresent()
+                || unwrap(fault).getCause() instanceof CheckedDownloads.RefusedException) {
+            health.responded();
+        }
+    }
+
+    /** Whether the registry itself, and not the target of a redirect, failed to respond. */
+    private static boolean isUnanswered(OriginException failure) {
+        return failure.isOutage() && failure.status() == 0 && failure.location().isEmpty();
+    }
+
+    private static Throwable unwrap(Throwable fault) {
+        return fault instanceof CompletionException && fault.getCause() != null ? fault.getCause() : fault;
+    }
+
+    /** Logs a problem with this registry, unless one was logged recently. Clients fall back silently, so nobody else would report it. */
+    synchronized void warn(String message) {
+        long now = System.nanoTime();
+        if (now - nextWarningNanos >= 0) {
+            nextWarningNanos = now + WARNING_INTERVAL.toNanos();
+            LOG.warn("mirror of {}: {}", registry.name(), message);
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package dev.banyan.server.mirror.registry;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * A circuit breaker that spares requests the wait for a registry that does not respond. It opens only after a request has waited in vain,
+ * since a quick failure costs nothing to repeat. While it is open, requests share one probe, and the first response closes it. Thread-safe.
+ */
+final class RegistryHealth {
+    /** A failure that takes this long opens the breaker, and requests wait this long from the start of a probe. */
+    static final Duration SLOW = Duration.ofSeconds(2);
+    /** A probe that hangs is replaced after this time, so that a recovery is noticed. */
+    static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
+
+    private final LongSupplier nanoClock;
+    private final Supplier<CompletableFuture<?>> prober;
+
+    private boolean isOpen;
+    private boolean isDown;
+    private CompletableFuture<?> probe = CompletableFuture.completedFuture(null);
+    private long probeStartNanos;
+
+    /** @param prober starts a request without blocking; its outcome is reported to this object before its future completes */
+    RegistryHealth(LongSupplier nanoClock, Supplier<CompletableFuture<?>> prober) {
+        this.nanoClock = nanoClock;
+        this.prober = prober;
+    }
+
+    /** The registry responded, with any status. */
+    synchronized void responded() {
+        isOpen = false;
+        isDown = false;
+    }
+
+    /** A request that started at that time got no response. */
+    synchronized void failed(long startNanos) {
+        isOpen = nanoClock.getAsLong() - startNanos >= SLOW.toNanos();
+        isDown = isOpen;
+    }
+
+    /** A request has been waiting for a long time, but has not failed. */
+    synchronized void stalled() {
+        isOpen = true;
+    }
+
+    /** Whether a failure opened the breaker; false if the registry may be merely slow. */
+    synchronized boolean isDown() {
+        return isDown;
+    }
+
+    /** Whether a request can expect a timely outcome. Blocks for at most {@link #SLOW}, and only while the breaker is open. */
+    boolean isResponsive() {
+        CompletableFuture<?> pending;
+        long waitNanos;
+        synchronized (this) {
+            if (!isOpen) {
+                return true;
+            }
+            long now = nanoClock.getAsLong();
+            if (probe.isDone() || now - probeStartNanos >= PROBE_INTERVAL.toNanos()) {
+                probeStartNanos = now;
+                probe = prober.get();
+            }
+            pending = probe;
+            waitNanos = probeStartNanos + SLOW.toNanos() - nanoClock.getAsLong();
+        }
+        if (waitNanos > 0) {
+            pending.handle((response, fault) -> true)
+                    .completeOnTimeout(false, waitNanos, TimeUnit.NANOSECONDS)
+                    .join();
+        }
+        synchronized (this) {
+            return !isOpen;
+        }
+    }
+}

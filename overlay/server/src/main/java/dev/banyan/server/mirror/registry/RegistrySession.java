@@ -1,0 +1,210 @@
+package dev.banyan.server.mirror.registry;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.overlay.fetch.origin.OriginException;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.config.Registry;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** A command's requests to one registry. It answers Basic and Bearer challenges, again whenever a token expires. Blocking; one thread. */
+final class RegistrySession {
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+
+    private static final String AUTHORIZATION = "Authorization";
+    private static final int TOKEN_RESPONSE_BYTES_MAX = 1 << 20;
+    private static final int ATTEMPTS_MAX = 5;
+    /** The longest {@code Retry-After} that a command waits for. */
+    private static final Duration DELAY_MAX = Duration.ofMinutes(1);
+
+    private final Origin origin;
+    private final Registry registry;
+    private final Function<String, Optional<String>> stored;
+    private final Map<String, String> headers = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    /** The {@code Authorization} header that the user gave. */
+    private final Optional<String> given;
+
+    private Optional<String> password = Optional.empty();
+    /** The lookup waits until the registry asks, since a credential helper may be slow or interactive. */
+    private boolean isPasswordLookedUp;
+
+    /** @param headers sent with every request to the registry */
+    RegistrySession(Origin origin, Registry registry, Map<String, String> headers, StoredCredentials stored) {
+        this(origin, registry, headers, stored::find);
+    }
+
+    private RegistrySession(
+            Origin origin, Registry registry, Map<String, String> headers, Function<String, Optional<String>> stored) {
+        this.origin = origin;
+        this.registry = registry;
+        this.stored = stored;
+        this.headers.putAll(headers);
+        this.given = Optional.ofNullable(this.headers.get(AUTHORIZATION));
+    }
+
+    /** Returns the {@code Authorization} header that a client without credentials gets for a challenge. A client certificate is a credential. */
+    static Optional<String> anonymousToken(FetchResources origins, Registry registry, OriginAnswer refusal)
+            throws OriginException {
+        RegistrySession session = new RegistrySession(origins.origin(), registry, Map.of(), host -> Optional.empty());
+        boolean hasCertificate = Challenge.parse(refusal.headers("WWW-Authenticate")).stream()
+                .filter(challenge -> challenge.scheme().equals("bearer"))
+                .anyMatch(challenge -> origins.hasClientCertificate(HttpUrl.of(session.tokenServer(challenge))));
+        return hasCertificate ? Optional.empty() : session.authorization(refusal);
+    }
+
+    /** The headers of the last request, including its token. */
+    FetchOptions options() {
+        return FetchOptions.defaults().withHeaders(headers);
+    }
+
+    /**
+     * Sends a request, and repeats it with credentials if the registry asks for them.
+     *
+     * @throws OverlayException if the registry does not grant access
+     */
+    OriginAnswer ask(URI uri, String method) throws OriginException {
+        OriginAnswer answer = askPatiently(uri, method);
+        if (answer.status() != Status.UNAUTHORIZED) {
+            return answer;
+        }
+        answer.close();
+        if (!Origin.isSameServer(uri, answer.uri())) {
+            // The target of a redirect must not choose where the password goes.
+            throw new OverlayException(Challenge.foreign(answer.uri()) + "; use the image's name there");
+        }
+        Optional<String> authorization = authorization(answer);
+        headers.put(AUTHORIZATION, authorization.orElseThrow(this::denied));
+        OriginAnswer second = askPatiently(uri, method);
+        if (second.status() == Status.UNAUTHORIZED) {
+            second.close();
+            throw denied();
+        }
+        return second;
+    }
+
+    /** Repeats a request for as long as the registry asks for short delays. */
+    private OriginAnswer askPatiently(URI uri, String method) throws OriginException {
+        for (int attempt = 1; ; attempt++) {
+            OriginAnswer answer = origin.ask(uri, options(), method);
+            Optional<Duration> delay = answer.retryAfter().filter(any -> Status.isOutage(answer.status()));
+            if (delay.isEmpty()) {
+                return answer;
+            }
+            answer.close();
+            if (attempt == ATTEMPTS_MAX || delay.get().compareTo(DELAY_MAX) > 0) {
+                throw new OverlayException(registry.name() + " returned status " + answer.status() + "; try again in "
+                        + delay.get().toSeconds() + " s");
+            }
+            try {
+                TimeUnit.MILLISECONDS.sleep(delay.get().toMillis());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new OverlayException("interrupted while waiting for " + registry.name(), e);
+            }
+        }
+    }
+
+    private OverlayException denied() {
+        boolean isToken = given.isPresent() && !isBasic(given.get());
+        String login = "run 'docker login " + host() + "' or 'podman login " + host() + "'";
+        if (isToken) {
+            return new OverlayException(registry.name() + " rejected the token of -H, which may have expired; " + login
+                    + " and omit -H, so that tokens can be renewed");
+        }
+        return new OverlayException(registry.name() + " denies access"
+                + (password().isPresent() ? " with your credentials" : "") + "; check the image name, and " + login
+                + ", or give a token with -H 'Authorization: Bearer TOKEN'");
+    }
+
+    private String host() {
+        return registry.isAtItsName() ? registry.name() : registry.base().getRawAuthority();
+    }
+
+    private static boolean isBasic(String authorization) {
+        return authorization.matches("(?i)basic .*");
+    }
+
+    private Optional<String> password() {
+        if (!isPasswordLookedUp) {
+            isPasswordLookedUp = true;
+            password = given.filter(RegistrySession::isBasic).or(() -> stored.apply(host()));
+        }
+        return password;
+    }
+
+    private Optional<String> authorization(OriginAnswer refusal) throws OriginException {
+        List<Challenge> challenges = Challenge.parse(refusal.headers("WWW-Authenticate"));
+        for (Challenge challenge : challenges) {
+            if (challenge.scheme().equals("bearer") && challenge.parameters().containsKey("realm")) {
+                URI server = tokenServer(challenge);
+                // As Docker does, but only if nobody on the network can forge the challenge or read the password.
+                boolean isTrusted = Origin.isSameServer(registry.base(), server)
+                        || (registry.usesTls() && server.getScheme().equalsIgnoreCase("https"));
+                Optional<String> login = isTrusted ? password() : Optional.empty();
+                Optional<String> token = token(refusal, server, login);
+                // An outdated login must not block a public image.
+                return token.isEmpty() && login.isPresent() ? token(refusal, server, Optional.empty()) : token;
+            }
+        }
+        return challenges.stream().anyMatch(challenge -> challenge.scheme().equals("basic"))
+                ? password()
+                : Optional.empty();
+    }
+
+    private URI tokenServer(Challenge challenge) {
+        String realm = String.valueOf(challenge.parameters().get("realm"));
+        String query = challenge.parameters().entrySet().stream()
+                .filter(entry ->
+                        entry.getKey().equals("service") || entry.getKey().equals("scope"))
+                .map(entry -> entry.getKey() + "=" + URLEncoder.encode(entry.getValue(), StandardCharsets.UTF_8))
+                .collect(Collectors.joining("&"));
+        try {
+            return Origin.requireUri(query.isEmpty() ? realm : realm + (realm.contains("?") ? "&" : "?") + query);
+        } catch (IllegalArgumentException e) {
+            throw new OverlayException(registry.name() + " names an invalid token server: " + e.getMessage(), e);
+        }
+    }
+
+    /** @return empty if the server refuses these credentials */
+    private Optional<String> token(OriginAnswer refusal, URI uri, Optional<String> login) throws OriginException {
+        FetchOptions options = FetchOptions.defaults()
+                .withHeaders(login.map(value -> Map.of(AUTHORIZATION, value)).orElse(Map.of()));
+        String name = "the token server of " + registry.name();
+        try (OriginAnswer answer = origin.askNamedBy(refusal, uri, options)) {
+            if (Status.isOutage(answer.status())) {
+                throw new OverlayException(name + " returned status " + answer.status() + "; try again later");
+            }
+            if (answer.status() != Status.OK) {
+                return Optional.empty();
+            }
+            JsonNode json = JSON.readTree(answer.body().readNBytes(TOKEN_RESPONSE_BYTES_MAX));
+            return List.of("token", "access_token").stream()
+                    .map(field -> json.path(field).asText(""))
+                    .filter(token -> !token.isEmpty())
+                    .findFirst()
+                    .map(token -> "Bearer " + token);
+        } catch (OriginException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new OverlayException(name + " returned an invalid response", e);
+        }
+    }
+}

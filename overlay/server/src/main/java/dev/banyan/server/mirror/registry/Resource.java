@@ -1,0 +1,39 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import java.io.IOException;
+import java.net.URI;
+
+/** What one request asks for, and the ways to serve it. {@link Failover} chooses among them. */
+interface Resource {
+    /** Its URL at the registry. */
+    URI uri();
+
+    /**
+     * Serves it from the group, after the registry has authorized this client.
+     *
+     * @return false if nothing was sent because it cannot be shared
+     * @throws GroupException if the group cannot deliver it
+     */
+    default boolean serveShared() throws IOException {
+        return false;
+    }
+
+    /** Serves the registry's response to the client's own request. */
+    void relay(OriginAnswer answer) throws IOException;
+
+    /**
+     * Serves it without contacting the registry.
+     *
+     * @return false if nothing was sent because it is not cached
+     * @throws GroupException if the group cannot deliver it
+     */
+    default boolean serveCached() throws IOException {
+        return false;
+    }
+
+    /** Like {@link #serveCached}, but only if the registry has served it without credentials. */
+    default boolean servePublic() throws IOException {
+        return false;
+    }
+}

@@ -1,0 +1,35 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.IOException;
+import java.net.URI;
+import java.util.Optional;
+
+/**
+ * The signatures of an image in OpenShift's API extension. podman and CRI-O ask the server that gave them the manifest, and a policy that
+ * requires signatures rejects the image without them.
+ */
+record Signatures(Pull pull, URI uri) implements Resource {
+    private static final String PREFIX = "/extensions";
+    private static final String KIND = "/signatures/";
+
+    /** Returns empty unless the path is {@code /extensions/v2/NAME/signatures/DIGEST}. */
+    static Optional<Resource> parse(Pull pull, String path) {
+        int kind = path.lastIndexOf(KIND);
+        if (!path.startsWith(PREFIX + "/v2/") || kind < 0) {
+            return Optional.empty();
+        }
+        // The name and the digest have the syntax of a manifest's.
+        String manifest = path.substring(PREFIX.length(), kind) + "/manifests/" + path.substring(kind + KIND.length());
+        return RegistryPath.parse(manifest)
+                .filter(RegistryPath::hasDigest)
+                .map(valid -> new Signatures(pull, pull.registry().extension(path.substring(PREFIX.length()))));
+    }
+
+    @Override
+    public void relay(OriginAnswer answer) throws IOException {
+        Relay.send(pull.exchange(), answer);
+    }
+}

@@ -1,0 +1,77 @@
+package dev.banyan.server.mirror.registry;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.fetch.FetchResources;
+import dev.banyan.overlay.fetch.cache.ContentCache;
+import dev.banyan.server.mirror.config.Registry;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The last known digests of tags, kept for registry outages. Blocking; any thread. */
+final class Tags {
+    private static final Logger LOG = LoggerFactory.getLogger(Tags.class);
+
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+    private static final int BYTES_MAX = 4096;
+
+    /**
+     * What a tag resolves to.
+     *
+     * @param digest of the manifest
+     * @param type its media type; empty if the registry sent none
+     */
+    record Resolution(String digest, String type) {}
+
+    private final boolean areKept;
+    private final Function<String, CompletionStage<FetchedContent>> kept;
+    private final FetchResources origins;
+
+    /** @param areKept whether {@code serve-without-origin} is on */
+    Tags(boolean areKept, Function<String, CompletionStage<FetchedContent>> kept, FetchResources origins) {
+        this.areKept = areKept;
+        this.kept = kept;
+        this.origins = origins;
+    }
+
+    private static String key(Registry registry, RegistryPath tag) {
+        return "tag " + registry.at(tag.toString());
+    }
+
+    /** Records what the registry has just reported. */
+    void remember(Registry registry, RegistryPath tag, Resolution resolution) {
+        Optional<ContentCache> store = origins.store();
+        if (!areKept || store.isEmpty()) {
+            return;
+        }
+        try {
+            store.get().put(key(registry, tag), JSON.writeValueAsBytes(resolution));
+        } catch (IOException e) {
+            LOG.warn("cannot store the digest of {} for an outage of {}", tag, registry.name(), e);
+        }
+    }
+
+    /** The last resolution by this node, or else by another member; empty if there is none. */
+    Optional<Resolution> last(Registry registry, RegistryPath tag) {
+        try (InputStream content = kept.apply(key(registry, tag)).toCompletableFuture().join().stream(0)) {
+            return Optional.of(JSON.readValue(content.readNBytes(BYTES_MAX), Resolution.class));
+        } catch (CompletionException e) {
+            if (e.getCause() instanceof OverlayException) {
+                return Optional.empty();
+            }
+            throw e;
+        } catch (IOException e) {
+            LOG.warn("cannot read the last known digest of {}", tag, e);
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package dev.banyan.server.mirror.registry;
+
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import dev.banyan.server.mirror.common.Relay;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import java.io.IOException;
+import java.net.URI;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A resource that is always relayed: a list of tags or referrers, or a blob whose digest is not SHA-256. */
+record Uncached(Pull pull, RegistryPath path) implements Resource {
+    @Override
+    public URI uri() {
+        return pull.uri(path);
+    }
+
+    @Override
+    public void relay(OriginAnswer answer) throws IOException {
+        answer.headers("Link").forEach(link -> pull.exchange().responseHeaders().add("Link", atMirror(link)));
+        Relay.send(pull.exchange(), answer);
+    }
+
+    /** Points a link to the next page at the mirror, which knows neither the registry's host nor its path prefix. */
+    private String atMirror(String link) {
+        String samePath = "<[^>?]*/" + Pattern.quote(path.kind() + "/" + path.reference()) + "\\?";
+        String namespace = RegistryQuery.namespace(pull.exchange()).isPresent()
+                ? "ns=" + pull.registry().name() + "&"
+                : "";
+        return link.replaceAll(samePath, Matcher.quoteReplacement("<" + path + "?" + namespace));
+    }
+}

@@ -1,0 +1,182 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.server.mirror.config.MirrorSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/** Generates the configuration files that make a container client pull through the mirror. */
+public final class ClientSetup {
+    /** A client of a mirror. */
+    public enum Client {
+        /** Also under Kubernetes. */
+        CONTAINERD,
+        /** The Docker engine. */
+        DOCKER,
+        /** Also CRI-O, buildah and skopeo. */
+        PODMAN,
+        /** The huggingface_hub library and the programs that use it. */
+        HUGGINGFACE,
+        /** Debian's package manager. */
+        APT,
+        /** Apache Maven. */
+        MAVEN,
+        /** Also any other HTTP client. */
+        CURL,
+        /** Python's package installer. */
+        PIP,
+        /** The package manager of Node.js. */
+        NPM;
+
+        /** Whether this client uses the registry mirror, as opposed to the HTTP mirror. */
+        public boolean pullsImages() {
+            return this == CONTAINERD || this == DOCKER || this == PODMAN;
+        }
+    }
+
+    private final MirrorSettings settings;
+    private final Optional<Path> caFile;
+    private final Path etc;
+    private final List<String> lines = new ArrayList<>();
+
+    private ClientSetup(MirrorSettings settings, Optional<Path> caFile, Path etc) {
+        this.settings = settings;
+        this.caFile = caFile;
+        this.etc = etc;
+    }
+
+    /**
+     * Returns the lines of all files. A comment with its path precedes each file.
+     *
+     * @param caFile the additional certificate authorities that the node trusts; the client needs them when it bypasses the mirror
+     * @param etc the machine's {@code /etc}, which is searched for the settings that the client has already
+     */
+    public static List<String> of(Client client, MirrorSettings settings, Optional<Path> caFile, Path etc) {
+        ClientSetup setup = new ClientSetup(settings, caFile, etc);
+        switch (client) {
+            case CONTAINERD -> setup.containerd();
+            case DOCKER -> setup.docker();
+            case PODMAN -> setup.podman();
+            case HUGGINGFACE -> setup.eachOrigin(HttpClientSetup::huggingFace);
+            case APT -> setup.eachOrigin(HttpClientSetup::apt);
+            case MAVEN -> setup.eachOrigin(HttpClientSetup::maven);
+            case CURL -> setup.eachOrigin(HttpClientSetup::curl);
+            case PIP -> setup.eachOrigin(HttpClientSetup::pip);
+            case NPM -> setup.eachOrigin(HttpClientSetup::npm);
+        }
+        return List.copyOf(setup.lines);
+    }
+
+    private void add(String... more) {
+        lines.addAll(List.of(more));
+    }
+
+    private void eachOrigin(Function<HttpClientSetup, List<String>> snippet) {
+        settings.http().forEach((port, origin) -> lines.addAll(snippet.apply(new HttpClientSetup(port, origin))));
+    }
+
+    private void containerd() {
+        Path directory = etc.resolve("containerd/certs.d");
+        hostsFiles(directory);
+        add(
+                "# For Kubernetes, set this in the registry section of the CRI plugin in config.toml:",
+                "#   config_path = " + Toml.quoted(directory),
+                "# Remove any registry.mirrors from that section: containerd refuses to have both.");
+    }
+
+    private void hostsFiles(Path directory) {
+        settings.containerdPorts().forEach((registry, port) -> {
+            try {
+                hostsFile(HostsPlan.of(new HostsDirectory(directory), registry, port));
+            } catch (IOException e) {
+                add("# No file for " + registry.name() + ": " + ContainerdSetup.reason(e), "");
+            }
+        });
+        add(
+                "# The files include the settings that apply on this machine. Pulls fail if a path in them does not exist.",
+                "# 'banyan mirror setup containerd --write " + directory + "' writes them, and --undo reverts that.");
+    }
+
+    private void hostsFile(HostsPlan plan) throws IOException {
+        if (plan.hasMirror()) {
+            add(
+                    "# The mirror of " + plan.registry().name() + " is already in "
+                            + plan.source().file(),
+                    "");
+            return;
+        }
+        Optional<Path> ca = caFile.filter(file -> plan.registry().usesTls()).map(Path::toAbsolutePath);
+        List<Path> authorities = Stream.concat(plan.tls().authorities().stream(), ca.stream())
+                .distinct()
+                .toList();
+        String text = plan.fallback(ca).withFirstHost(plan.entry("", authorities));
+        add("# " + plan.target().file());
+        text.lines().forEach(this::add);
+        plan.notes().forEach(note -> add("# Note: " + note));
+        plan.obstacles(settings).forEach(note -> add("# Note: " + note));
+        add("");
+    }
+
+    private void docker() {
+        Optional<Integer> port = settings.dockerPort();
+        if (port.isPresent()) {
+            try {
+                DockerDaemon daemon = DockerDaemon.read(etc);
+                add("# " + daemon.file() + ", with this machine's other settings; then restart Docker");
+                daemon.withMirror(port.get(), settings.allPorts()).lines().forEach(this::add);
+                add("# Docker does not start if its command line has --registry-mirror too.", "");
+            } catch (IOException e) {
+                add("# No file for Docker Hub: " + ContainerdSetup.reason(e), "");
+            }
+        } else {
+            add(
+                    "# For images of Docker Hub, Docker needs a port of its own: banyan.mirror.ports { \"5001\" = \"docker.io\" }");
+        }
+        add("# For other registries, with the containerd image store:");
+        hostsFiles(etc.resolve("docker/certs.d"));
+    }
+
+    private void podman() {
+        if (settings.ports().isEmpty()) {
+            add(
+                    "# Podman does not name the registry to a mirror, so each needs a port: banyan.mirror.ports { \"5001\" = \"ghcr.io\" }");
+            return;
+        }
+        try {
+            podman(PodmanRegistries.read(etc));
+        } catch (IOException e) {
+            add("# No file for podman: " + ContainerdSetup.reason(e));
+        }
+    }
+
+    private void podman(PodmanRegistries present) {
+        Map<PodmanRegistries.Entry, Integer> changed = new LinkedHashMap<>();
+        settings.ports().forEach((port, registry) -> {
+            for (PodmanRegistries.Entry entry : present.of(registry)) {
+                if (entry.startsWithMirror(port)) {
+                    add("# The mirror of " + entry.prefix() + " is already in " + entry.file());
+                } else if (entry.excludes(registry)) {
+                    add("# No entry for " + entry.prefix() + ", which is blocked or remapped in " + entry.file());
+                } else {
+                    changed.putIfAbsent(entry, port);
+                }
+            }
+        });
+        if (changed.isEmpty()) {
+            return;
+        }
+        add("# " + present.fileAfter(List.copyOf(changed.keySet())));
+        changed.forEach((entry, port) -> add(entry.withMirror(port).split("\n", -1)));
+        add(
+                "# The node always verifies TLS, and does not read podman's certs.d unless banyan.origin.certificates-directory names it.");
+        add(
+                "# The entries repeat and override those that apply on this machine. Delete the file to undo the set-up.",
+                "# If you verify signatures, repeat the registry's entry in registries.d under the mirror's address.");
+    }
+}

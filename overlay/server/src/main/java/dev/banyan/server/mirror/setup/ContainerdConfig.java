@@ -1,0 +1,69 @@
+package dev.banyan.server.mirror.setup;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.TreeSet;
+
+/**
+ * What containerd's {@code config.toml} and its imports say about the pulls of Kubernetes.
+ *
+ * @param configPath of the CRI plugin; empty if it reads no hosts.toml
+ */
+record ContainerdConfig(boolean hasCri, String configPath) {
+    /** From this version of the file on, which containerd 2 introduced, config_path has a default. */
+    private static final int VERSION_WITH_DEFAULT = 3;
+
+    /** @param root of the machine's file system */
+    static ContainerdConfig read(Path root, Path file) throws IOException {
+        JsonNode main = parse(file);
+        List<JsonNode> parts = new ArrayList<>(List.of(main));
+        for (JsonNode pattern : main.path("imports")) {
+            String text = pattern.asText();
+            for (Path imported :
+                    matching(text.startsWith("/") ? root.resolve(text.substring(1)) : file.resolveSibling(text))) {
+                parts.add(parse(imported));
+            }
+        }
+        boolean hasCri = true;
+        String configPath = main.path("version").asInt() >= VERSION_WITH_DEFAULT ? "/etc/containerd/certs.d" : "";
+        for (JsonNode part : parts) {
+            hasCri &= part.path("disabled_plugins")
+                    .valueStream()
+                    .noneMatch(name -> name.asText().endsWith("cri"));
+            for (JsonNode plugin : part.path("plugins")) {
+                String named = plugin.at("/registry/config_path").asText();
+                if (!named.isEmpty() || !plugin.at("/registry/mirrors").isEmpty()) {
+                    configPath = named;
+                }
+            }
+        }
+        return new ContainerdConfig(hasCri, configPath);
+    }
+
+    /** The first directory of {@link #configPath}. */
+    Path hostsDirectory(Path root) {
+        return root.resolve(configPath.replaceAll("^/+|:.*", ""));
+    }
+
+    private static JsonNode parse(Path file) throws IOException {
+        return Toml.parse(file, Toml.text(file).orElse(""));
+    }
+
+    private static NavigableSet<Path> matching(Path pattern) throws IOException {
+        NavigableSet<Path> files = new TreeSet<>();
+        Path directory = pattern.getParent();
+        if (directory != null && Files.isDirectory(directory)) {
+            try (DirectoryStream<Path> found =
+                    Files.newDirectoryStream(directory, String.valueOf(pattern.getFileName()))) {
+                found.forEach(files::add);
+            }
+        }
+        return files;
+    }
+}

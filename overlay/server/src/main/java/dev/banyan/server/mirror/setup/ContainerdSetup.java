@@ -1,0 +1,250 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.security.PemFile;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.config.Registry;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateEncodingException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Adds the mirror to containerd's {@code config_path}, or removes it. Both are idempotent. Blocking; for one run. */
+public final class ContainerdSetup {
+    private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
+
+    private final HostsDirectory directory;
+    private final HostsWriter writer;
+    private final Consumer<String> changes;
+    private final Consumer<String> warnings;
+    private final List<String> failures = new ArrayList<>();
+
+    /** The consumers receive lines for the operator. */
+    public ContainerdSetup(Path root, Consumer<String> changes, Consumer<String> warnings) {
+        this(root, FileChannel::open, changes, warnings);
+    }
+
+    ContainerdSetup(Path root, AtomicFile.Opener opener, Consumer<String> changes, Consumer<String> warnings) {
+        this.directory = new HostsDirectory(root);
+        this.writer = new HostsWriter(directory.root(), opener);
+        this.changes = changes;
+        this.warnings = warnings;
+    }
+
+    /**
+     * Adds the mirror for the configured registries where that is safe, and removes it for all others.
+     *
+     * @param caFile the node's additional CAs, which are copied
+     * @throws IOException if a folder cannot be written, after all others have been
+     */
+    public void write(MirrorSettings settings, Optional<Path> caFile) throws IOException {
+        writer.createRoot();
+        HostsLock.run(directory.root(), () -> {
+            Set<Path> used = new HashSet<>();
+            settings.containerdPorts()
+                    .forEach((registry, port) ->
+                            setUp(settings, registry, port, caFile).ifPresent(used::add));
+            restoreExcept(used);
+        });
+        throwFailures();
+    }
+
+    /** Returns the folder that has Banyan's entry. */
+    private Optional<Path> setUp(MirrorSettings settings, Registry registry, int port, Optional<Path> caFile) {
+        try {
+            HostsPlan plan = HostsPlan.of(directory, registry, port);
+            plan.obstacles(settings).forEach(warnings);
+            if (!plan.hasMirror()) {
+                add(plan, caFile.filter(file -> registry.usesTls()));
+                return Optional.of(plan.target().path());
+            }
+            changes.accept("kept " + plan.source().file() + ", which names the mirror already");
+        } catch (IOException e) {
+            warnings.accept(
+                    "kept the configuration of " + registry.name() + ", which does not use the mirror: " + reason(e));
+        }
+        return Optional.empty();
+    }
+
+    /** Repeats the set-up of the registries whose generated file no longer matches the operator's settings. Adds no registry. */
+    void refresh(MirrorSettings settings, Optional<Path> caFile) throws IOException {
+        for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
+            Registry registry = entry.getKey();
+            int port = entry.getValue();
+            if (outdated(registry, port).isPresent()) {
+                // An undo may get the lock first.
+                HostsLock.run(
+                        directory.root(),
+                        () -> outdated(registry, port).ifPresent(folder -> {
+                            if (!setUp(settings, registry, port, caFile).equals(Optional.of(folder))) {
+                                restore(folder);
+                            }
+                        }));
+            }
+        }
+        throwFailures();
+    }
+
+    private Optional<Path> outdated(Registry registry, int port) {
+        return directory.current(registry).filter(path -> {
+            boolean isOwn = false;
+            try {
+                HostsFolder folder = HostsFolder.read(path);
+                isOwn = folder.isGenerated()
+                        && !folder.isLinked()
+                        && folder.text().orElse("").contains(":" + port + "\"]" + HostsEntry.MARK)
+                        && !directory.isMountedElsewhere(registry, folder);
+                return isOwn && !HostsPlan.of(directory, registry, port).isRepeatedBy(folder);
+            } catch (IOException e) {
+                return isOwn;
+            }
+        });
+    }
+
+    /**
+     * Removes all that {@link #write} has added, also in earlier releases.
+     *
+     * @throws IOException if a folder cannot be restored, after all others have been
+     */
+    public void undo() throws IOException {
+        HostsLock.run(directory.root(), () -> {
+            boolean hasChanged = restoreExcept(Set.of());
+            throwFailures();
+            directory.folders().forEach(this::checkUndone);
+            throwFailures();
+            if (!hasChanged && Files.notExists(directory.root())) {
+                // Not an error, because an earlier undo may have removed the directory.
+                warnings.accept("nothing to undo: " + directory.root() + " does not exist; check the path");
+            } else if (!hasChanged) {
+                changes.accept("nothing to undo in " + directory.root());
+            }
+        });
+        writer.removeRoot();
+    }
+
+    private void checkUndone(Path folder) {
+        Path file = folder.resolve(HostsFile.NAME);
+        try {
+            String text = Toml.text(file).orElse("");
+            if (HostsEntry.isIn(text)) {
+                failures.add("cannot remove the mirror from " + file + ", which is linked or invalid; edit it");
+            } else if (HostsEntry.mayBeIn(text)) {
+                warnings.accept("kept a host at 127.0.0.1 in " + file
+                        + ", which lacks the comment of --write; remove it if it is Banyan's mirror");
+            }
+        } catch (IOException e) {
+            // restore() has reported the file. Without access, it may well have the entry.
+            if (e instanceof AccessDeniedException) {
+                failures.add(reason(e));
+            }
+        }
+    }
+
+    private void throwFailures() throws IOException {
+        if (!failures.isEmpty()) {
+            throw new IOException(String.join("; ", failures));
+        }
+    }
+
+    private void add(HostsPlan plan, Optional<Path> caFile) throws IOException {
+        HostsFolder target = plan.target();
+        Path copy = target.path().resolve(HostsFolder.CA_COPY);
+        Set<String> authorities =
+                new LinkedHashSet<>(caFile.map(this::certificates).orElse(List.of()));
+        HostsFile fallback = plan.fallback(authorities.isEmpty() ? Optional.empty() : Optional.of(copy));
+        List<Path> named = new ArrayList<>();
+        if (plan.isGenerated()) {
+            // The fallback names them anyway, and a copy would miss their renewal.
+            named.addAll(plan.tls().authorities());
+        } else {
+            plan.tls().authorities().forEach(file -> authorities.addAll(certificates(file)));
+        }
+        if (!authorities.isEmpty()) {
+            named.add(copy);
+        }
+        String text = (plan.isGenerated() ? target.createdMark(fallback.text()) : "")
+                + fallback.withFirstHost(plan.entry(HostsEntry.MARK, named));
+        try {
+            if (writer.write(
+                    target, text, String.join("", authorities), plan.source().file())) {
+                changes.accept("wrote " + target.file() + ": " + plan.mirror() + " is the first host of "
+                        + plan.registry().name());
+                if (!authorities.isEmpty()) {
+                    changes.accept("  its CA certificates are copied to " + copy);
+                }
+            } else {
+                changes.accept(target.file() + " is up to date");
+            }
+            plan.notes().forEach(note -> changes.accept("  " + note));
+        } catch (IOException e) {
+            failures.add("cannot write " + target.file() + ": " + reason(e));
+        }
+    }
+
+    /** Encodes anew, because the file may also hold a key, or have a form that containerd rejects. */
+    private List<String> certificates(Path file) {
+        List<String> blocks = new ArrayList<>();
+        try {
+            for (X509Certificate certificate : PemFile.readCertificates(file)) {
+                blocks.add("-----BEGIN CERTIFICATE-----\n" + PEM.encodeToString(certificate.getEncoded())
+                        + "\n-----END CERTIFICATE-----\n");
+            }
+        } catch (IOException | CertificateEncodingException e) {
+            warnings.accept(e.getMessage() + "; the mirror's entry lacks this CA");
+        }
+        return blocks;
+    }
+
+    private boolean restoreExcept(Set<Path> used) throws IOException {
+        writer.discardStaging();
+        boolean hasChanged = false;
+        for (Path path : directory.folders()) {
+            if (!used.contains(path)) {
+                hasChanged |= restore(path);
+            }
+        }
+        return hasChanged;
+    }
+
+    private boolean restore(Path path) {
+        HostsFolder folder;
+        try {
+            folder = HostsFolder.read(path);
+        } catch (IOException e) {
+            warnings.accept("kept " + path + ", which cannot be read: " + reason(e));
+            return false;
+        }
+        try {
+            if (folder.isLinked() || !writer.restore(folder)) {
+                return false;
+            }
+            changes.accept((folder.original().isPresent() ? "removed the mirror from " : "removed ")
+                    + (folder.isCreated() ? path : folder.file()));
+            return true;
+        } catch (IOException e) {
+            failures.add("cannot remove the mirror from " + folder.file() + ": " + reason(e));
+            return false;
+        }
+    }
+
+    /** Describes a failure, with the file that it concerns. */
+    public static String reason(IOException failure) {
+        return failure instanceof FileSystemException access
+                ? access.getFile() + ": " + SecretFiles.reason(failure)
+                : String.valueOf(failure.getMessage());
+    }
+}

@@ -1,0 +1,55 @@
+package dev.banyan.server.mirror.setup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.server.mirror.common.Loopback;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** Docker's {@code daemon.json}. Its mirrors apply to Docker Hub only, and Docker does not name the registry to them. */
+public record DockerDaemon(Path file, ObjectNode settings) {
+    private static final ObjectMapper JSON = JsonMapper.builder().build();
+    private static final String MIRRORS = "registry-mirrors";
+
+    /** Reads the file below a machine's {@code /etc}. It need not exist. */
+    public static DockerDaemon read(Path etc) throws IOException {
+        Path file = etc.resolve("docker/daemon.json");
+        String text = Toml.text(file).orElse("").replace("\uFEFF", "");
+        try {
+            if (JSON.readTree(text.isBlank() ? "{}" : text) instanceof ObjectNode settings) {
+                return new DockerDaemon(file, settings);
+            }
+            throw new IOException(file + " is not a JSON object");
+        } catch (JsonProcessingException e) {
+            throw new IOException(file + " is not valid JSON: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    /** The host and port of each mirror, in order. */
+    public List<String> mirrors() {
+        return settings.path(MIRRORS).valueStream().map(DockerDaemon::authority).toList();
+    }
+
+    private static String authority(JsonNode url) {
+        return url.asText().replaceAll("^https?://|/+$", "");
+    }
+
+    /** Returns the file's text with the mirror at this port first, and without the node's other ports. */
+    String withMirror(int port, List<Integer> nodePorts) {
+        ObjectNode changed = settings.deepCopy();
+        ArrayNode mirrors = changed.putArray(MIRRORS).add("http://127.0.0.1:" + port);
+        settings.path(MIRRORS)
+                .valueStream()
+                .filter(url -> nodePorts.stream().noneMatch(own -> Loopback.isAt(own, authority(url))))
+                .forEach(mirrors::add);
+        return changed.properties().stream()
+                .map(entry -> "  " + Toml.quoted(entry.getKey()) + ": " + entry.getValue())
+                .collect(Collectors.joining(",\n", "{\n", "\n}"));
+    }
+}

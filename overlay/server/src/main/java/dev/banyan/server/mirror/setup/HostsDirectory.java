@@ -1,0 +1,71 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.server.mirror.config.Registry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** containerd's {@code config_path}. Only the first existing folder of a registry applies, even if it is empty. Blocking. */
+record HostsDirectory(Path root) {
+    private static final String DEFAULT = "_default";
+
+    HostsDirectory {
+        root = root.toAbsolutePath();
+    }
+
+    private List<Path> candidates(Registry registry) {
+        return Stream.of(registry.name().replaceFirst(":(\\d+)$", "_$1_"), registry.name(), DEFAULT)
+                .map(root::resolve)
+                .toList();
+    }
+
+    /** The folder that containerd uses now. */
+    Optional<Path> current(Registry registry) {
+        return candidates(registry).stream()
+                .filter(path -> !Files.notExists(path))
+                .findFirst();
+    }
+
+    /** The folder that containerd would use without Banyan's changes. */
+    Optional<HostsFolder> original(Registry registry) throws IOException {
+        for (Path path : candidates(registry)) {
+            HostsFolder folder = HostsFolder.read(path);
+            if (!folder.isCreated()) {
+                return Optional.of(folder);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** The folder for the mirror's entry, which applies to no other registry. It need not exist. */
+    HostsFolder target(Registry registry) throws IOException {
+        Optional<HostsFolder> own =
+                original(registry).filter(folder -> !folder.path().endsWith(DEFAULT));
+        return own.isPresent()
+                ? own.get()
+                : HostsFolder.read(candidates(registry).get(0));
+    }
+
+    /** Whether a file names the registry's folders below another root, so that containerd may not find this process's paths. */
+    boolean isMountedElsewhere(Registry registry, HostsFolder folder) throws IOException {
+        return HostsFile.parse(folder.path(), folder.text().orElse("")).routes(registry).stream()
+                .flatMap(route -> route.tls().paths().stream())
+                .map(Path::getParent)
+                .anyMatch(parent -> parent != null
+                        && !parent.startsWith(root)
+                        && Files.notExists(parent)
+                        && candidates(registry).stream().anyMatch(own -> parent.endsWith(root.relativize(own))));
+    }
+
+    List<Path> folders() throws IOException {
+        if (Files.notExists(root)) {
+            return List.of();
+        }
+        try (Stream<Path> entries = Files.list(root)) {
+            return entries.filter(Files::isDirectory).sorted().toList();
+        }
+    }
+}

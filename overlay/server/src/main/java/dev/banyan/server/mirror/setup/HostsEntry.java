@@ -1,0 +1,72 @@
+package dev.banyan.server.mirror.setup;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Finds the mirror's table in a {@code hosts.toml}, also after an editor or a formatter has changed it. */
+final class HostsEntry {
+    private static final String COMMENT = "# added by 'banyan mirror setup' (format 1)";
+
+    /** Follows the header of the table. */
+    static final String MARK = " " + COMMENT;
+
+    private static final Pattern HEADER = Pattern.compile("\\s*(\\[host\\.[^]]*)]\\s*" + Pattern.quote(COMMENT));
+    private static final Pattern OWN_KEY = Pattern.compile("[ \\t]|(capabilities|dial_timeout)\\b");
+    private static final Pattern STRING_OR_COMMENT = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*'|#.*");
+    private static final Pattern UNMARKED = Pattern.compile("(?m)^[ \\t]*\\[host\\..http://127\\.0\\.0\\.1:\\d+.]");
+
+    private HostsEntry() {}
+
+    static boolean isIn(String text) {
+        return text.lines().anyMatch(line -> HEADER.matcher(line).lookingAt());
+    }
+
+    /** Whether the text has a table that could be the mirror's: pasted by the operator, or stripped of its comment. */
+    static boolean mayBeIn(String text) {
+        return text.contains("dial_timeout") && UNMARKED.matcher(text).find();
+    }
+
+    /**
+     * Returns the text without the table and its subtables. A key that remained would apply to the registry or to another host. Only
+     * unindented keys after the table's own remain, because they were appended for the registry.
+     */
+    static String removeFrom(String text) {
+        List<String> lines = new ArrayList<>(List.of(text.split("\n", -1)));
+        for (int index = lines.size() - 1; index >= 0; index--) {
+            Matcher header = HEADER.matcher(lines.get(index));
+            if (header.lookingAt()) {
+                lines.subList(index, end(lines, index, header.group(1) + ".")).clear();
+            }
+        }
+        return String.join("\n", lines);
+    }
+
+    private static int end(List<String> lines, int headerIndex, String subtable) {
+        int end = headerIndex + 1;
+        int openArrays = 0;
+        boolean isInSubtable = false;
+        boolean isOwn = false;
+        for (int index = end; index < lines.size(); index++) {
+            String line = lines.get(index);
+            String syntax = STRING_OR_COMMENT.matcher(line).replaceAll("").strip();
+            if (syntax.isEmpty()) {
+                continue;
+            }
+            if (openArrays == 0) {
+                if (syntax.startsWith("[") && !line.strip().startsWith(subtable)) {
+                    break;
+                }
+                isInSubtable |= syntax.startsWith("[");
+                isOwn = isInSubtable || OWN_KEY.matcher(line).lookingAt();
+            }
+            openArrays +=
+                    syntax.replace("]", "").length() - syntax.replace("[", "").length();
+            if (isOwn) {
+                end = index + 1;
+            }
+        }
+        return end;
+    }
+}

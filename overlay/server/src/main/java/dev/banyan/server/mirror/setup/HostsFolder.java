@@ -1,0 +1,110 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.durable.AtomicFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * One folder of containerd's {@code config_path}, as it is and as it would be without Banyan. Comments in {@code hosts.toml} record what
+ * Banyan added, so the record changes atomically with the file. A created file that somebody has edited belongs to the operator.
+ *
+ * @param text of {@code hosts.toml}; empty if there is no such file
+ * @param original the same without Banyan's changes
+ * @param isCreated whether the folder exists only because of Banyan
+ */
+record HostsFolder(Path path, Optional<String> text, Optional<String> original, boolean isCreated) {
+    /** Banyan's copy of CA certificates. containerd does not load this extension by itself. */
+    static final String CA_COPY = "banyan-ca.pem";
+
+    /** The next {@code hosts.toml}. The usual temporary name could be that of an operator's file. */
+    static final String DRAFT = "banyan-hosts";
+
+    static final List<String> TEMPORARY_FILES =
+            List.of(DRAFT, DRAFT + AtomicFile.TEMPORARY_SUFFIX, CA_COPY + AtomicFile.TEMPORARY_SUFFIX);
+
+    private static final String CREATED_MARK = "# 'banyan mirror setup' (format 1) created this ";
+    private static final int CHECKSUM_CHARS = 16;
+    private static final Pattern CREATED =
+            Pattern.compile(Pattern.quote(CREATED_MARK) + "(directory|file|content); checksum (\\w+)\\R");
+
+    /** Earlier releases wrote whole files, which had neither a format number nor a checksum. */
+    private static final String UNVERSIONED_MARK = "# Written by 'banyan mirror setup', which replaces this file.\n";
+
+    private static final Pattern UNVERSIONED_ENTRY = Pattern.compile(
+            "(?m)^\\[host\\.\"http://127\\.0\\.0\\.1:\\d+\"]\\R.*\\R  dial_timeout.*(?:\\R  \\w.*)*+\\R?");
+    private static final Pattern UNVERSIONED_REST =
+            Pattern.compile("server = .*\n(override_path = true\n)?(ca = \\[.*\n)?(client = \\[\\[.*\n)?\n");
+
+    /** Reads a folder. One that does not exist counts as created. */
+    static HostsFolder read(Path path) throws IOException {
+        Optional<String> text = Toml.text(path.resolve(HostsFile.NAME));
+        if (text.isEmpty()) {
+            return new HostsFolder(path, text, text, Files.notExists(path, LinkOption.NOFOLLOW_LINKS));
+        }
+        String rest = HostsEntry.removeFrom(text.get());
+        Matcher created = CREATED.matcher(rest);
+        String kind = "directory";
+        boolean isEdited;
+        if (created.find()) {
+            kind = created.group(1);
+            rest = rest.substring(0, created.start()) + rest.substring(created.end());
+            isEdited = !checksum(rest).equals(created.group(2));
+        } else if (rest.startsWith(UNVERSIONED_MARK)) {
+            rest = UNVERSIONED_ENTRY
+                    .matcher(rest.substring(UNVERSIONED_MARK.length()))
+                    .replaceFirst("");
+            isEdited = !UNVERSIONED_REST.matcher(rest).matches();
+        } else {
+            return new HostsFolder(path, text, Optional.of(rest), false);
+        }
+        if (isEdited) {
+            String table = HostsFile.parse(path, rest).hasHostTable() ? "" : "\n[host]\n";
+            return new HostsFolder(path, text, Optional.of(rest + table), false);
+        }
+        return new HostsFolder(
+                path,
+                text,
+                kind.equals("content") ? Optional.of("") : Optional.empty(),
+                kind.equals("directory") && hasOnlyOwnFiles(path));
+    }
+
+    private static boolean hasOnlyOwnFiles(Path path) throws IOException {
+        try (Stream<Path> files = Files.list(path)) {
+            return files.map(file -> String.valueOf(file.getFileName()))
+                    .allMatch(name ->
+                            name.equals(HostsFile.NAME) || name.equals(CA_COPY) || TEMPORARY_FILES.contains(name));
+        }
+    }
+
+    private static String checksum(String text) {
+        return Sha256.hex(text).substring(0, CHECKSUM_CHARS);
+    }
+
+    Path file() {
+        return path.resolve(HostsFile.NAME);
+    }
+
+    /** Whether the whole file is Banyan's, or would be, and not only the mirror's entry. */
+    boolean isGenerated() {
+        return original.orElse("").isEmpty();
+    }
+
+    /** A link may be shared by several registries, or belong to a configuration tool. */
+    boolean isLinked() {
+        return Files.isSymbolicLink(path) || Files.isSymbolicLink(file());
+    }
+
+    /** The first line of a file that Banyan generates here, given its text without the mirror's table. */
+    String createdMark(String generated) {
+        String kind = original.isPresent() ? "content" : "file";
+        return CREATED_MARK + (isCreated ? "directory" : kind) + "; checksum " + checksum(generated) + "\n";
+    }
+}

@@ -1,0 +1,50 @@
+package dev.banyan.server.mirror.setup;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Serializes the processes that change containerd's {@code config_path}, and leaves no file behind. Blocking. */
+final class HostsLock {
+    private static final String NAME = ".banyan-lock";
+
+    /** Each failed attempt means that another process has had its turn. */
+    private static final int ATTEMPTS_MAX = 100;
+
+    interface Change {
+        void apply() throws IOException;
+    }
+
+    private HostsLock() {}
+
+    /** Synchronized, because a file lock belongs to the whole process. */
+    static synchronized void run(Path root, Change change) throws IOException {
+        if (!Files.isWritable(root)) {
+            // The change may have nothing to write, and otherwise reports its own failure.
+            change.apply();
+            return;
+        }
+        Path file = root.resolve(NAME);
+        for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+            try (FileChannel channel = FileChannel.open(
+                    file, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                channel.lock();
+                if (channel.size() == 0) {
+                    try {
+                        change.apply();
+                    } finally {
+                        Files.delete(file);
+                        // Tells the waiting processes that the file that they have opened is deleted.
+                        channel.write(ByteBuffer.allocate(1));
+                    }
+                    return;
+                }
+            }
+        }
+        throw new IOException("cannot lock " + file + "; delete it if no other set-up is running");
+    }
+}

@@ -1,0 +1,206 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.config.Registry;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * How the mirror is added to containerd's configuration of one registry. All routes that apply without Banyan remain as fallbacks.
+ *
+ * @param target the folder that gets the mirror's entry
+ * @param source the folder that applies without Banyan; the target if there is none
+ * @param configured the operator's file in the source, which may be empty
+ */
+record HostsPlan(Registry registry, int port, HostsFolder target, HostsFolder source, HostsFile configured) {
+    /** @throws IOException with the reason if the mirror cannot be added safely */
+    static HostsPlan of(HostsDirectory directory, Registry registry, int port) throws IOException {
+        if (registry.name().matches("[._].*")) {
+            throw new IOException("'" + registry.name() + "' is not a host name");
+        }
+        HostsFolder target = directory.target(registry);
+        HostsFolder source = directory.original(registry).orElse(target);
+        HostsFile configured = HostsFile.parse(source.path(), source.original().orElse(""));
+        configured.checkValues();
+        HostsPlan plan = new HostsPlan(registry, port, target, source, configured);
+        if (!plan.hasMirror()) {
+            plan.check();
+        }
+        return plan;
+    }
+
+    private void check() throws IOException {
+        if (target.isLinked()) {
+            throw new IOException(target.file() + " or its directory is a symbolic link; add the mirror at its source");
+        }
+        if (!source.isCreated() && !Files.isReadable(source.path())) {
+            throw new IOException("cannot list " + source.path());
+        }
+        if (registry.isAtItsName() && configured.routeTo(registry).isEmpty()) {
+            throw new IOException(source.file() + " does not permit pulls from " + registry.base() + advice());
+        }
+        List<Path> named = firstRoute().tls().paths();
+        if (!configured.text().isEmpty()
+                && !configured.hasHostTable()
+                && !named.containsAll(TlsFiles.in(source.path()).paths())) {
+            throw new IOException(source.file() + " has no [host] table, so some versions of containerd use the"
+                    + " certificates beside it; name them in the file with 'ca' and 'client'");
+        }
+        for (Path path : named) {
+            if (!configured.hasHostTable() && Files.notExists(path)) {
+                throw new IOException(source.file() + " names " + path + ", which does not exist here; some versions of"
+                        + " containerd ignore the file only until it has a [host] table");
+            }
+        }
+    }
+
+    private HostsFile.Route firstRoute() {
+        return configured.routes(registry).get(0);
+    }
+
+    private String advice() {
+        return "; to download through " + firstRoute().url() + ", write \"" + registry.name() + "="
+                + firstRoute().url() + "\" in banyan.mirror";
+    }
+
+    String mirror() {
+        return "http://127.0.0.1:" + port;
+    }
+
+    /** Whether the operator has added the mirror already. */
+    boolean hasMirror() {
+        return configured.routes(registry).stream().anyMatch(route -> route.leadsTo(HttpUrl.parse(mirror())));
+    }
+
+    /** Whether the whole file is Banyan's, and not only the mirror's entry. */
+    boolean isGenerated() {
+        return target.isGenerated();
+    }
+
+    /** The operator's certificates for the server from which the node downloads. */
+    TlsFiles tls() {
+        return configured.text().isEmpty()
+                ? TlsFiles.in(source.path())
+                : configured.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
+    }
+
+    /** Whether the routes of a generated file still match the operator's settings. */
+    boolean isRepeatedBy(HostsFolder generated) throws IOException {
+        String text = generated.text().orElse("");
+        List<HostsFile.Route> all = HostsFile.parse(generated.path(), text).routes(registry);
+        if (!HostsEntry.isIn(text) && configured.text().isEmpty()) {
+            // Earlier releases generated other routes.
+            return all.get(all.size() - 1).tls().paths().containsAll(tls().paths());
+        }
+        List<HostsFile.Route> routes = all.subList(1, all.size());
+        Path copy = target.path().resolve(HostsFolder.CA_COPY);
+        return routes.equals(fallback(Optional.empty()).routes(registry))
+                || routes.equals(fallback(Optional.of(copy)).routes(registry));
+    }
+
+    /** containerd's settings for the registry that the node lacks. If the registry needs them, pulls bypass the mirror. */
+    List<String> obstacles(MirrorSettings settings) {
+        List<String> found = new ArrayList<>();
+        Optional<HostsFile.Route> direct = configured.routeTo(registry);
+        String start = "images of " + registry.name() + " are not shared ";
+        if (registry.usesTls()
+                && direct.filter(HostsFile.Route::skipsVerification).isPresent()) {
+            found.add(start + "unless the node trusts its certificate: skip_verify in " + source.file()
+                    + " does not apply to the node; add the registry's CA to banyan.origin.ca-file");
+        }
+        if (!tls().paths().isEmpty() && settings.hostsDirectory().isEmpty()) {
+            found.add(start + "unless the node has the certificates that containerd uses; set"
+                    + " banyan.mirror.hosts-directory = \"" + source.path().getParent() + "\"");
+        }
+        direct.stream()
+                .flatMap(route -> route.settings().path("header").propertyStream())
+                .filter(header -> !header.getKey().equalsIgnoreCase("Authorization"))
+                .forEach(header -> found.add(start + "if it requires the header " + header.getKey() + " of "
+                        + source.file() + ", which the node does not send"));
+        return found;
+    }
+
+    /** What the operator must know about the result. */
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (configured.text().isEmpty()) {
+            if (!tls().paths().isEmpty()) {
+                notes.add("it names the certificates in " + source.path()
+                        + "; repeat the set-up after adding, renaming or removing one");
+            }
+            return notes;
+        }
+        if (isGenerated()) {
+            notes.add("it repeats the settings of " + source.file() + "; repeat the set-up after changing them");
+        }
+        if (registry.isAtItsName() && !firstRoute().leadsTo(HttpUrl.of(registry.base()))) {
+            notes.add("the other hosts remain as fallbacks, but the node downloads from " + registry.base() + advice());
+        }
+        return notes;
+    }
+
+    /**
+     * The target's file without the mirror's entry.
+     *
+     * @param caFile the node's additional CAs, which apply only where the operator has no file
+     */
+    HostsFile fallback(Optional<Path> caFile) throws IOException {
+        if (!isGenerated()) {
+            return configured;
+        }
+        return HostsFile.parse(target.path(), configured.text().isEmpty() ? generate(caFile) : configured.relocated());
+    }
+
+    /** containerd finds certificates by their extension only while there is no hosts.toml. */
+    private String generate(Optional<Path> caFile) {
+        TlsFiles all =
+                registry.usesTls() ? tls().and(new TlsFiles(caFile.stream().toList(), List.of())) : TlsFiles.NONE;
+        if (registry.isAtItsName() && registry.base().getRawPath().isEmpty()) {
+            // containerd skips verification or TLS for a local registry unless the server is named.
+            boolean isLocal = registry.usesTls() && Loopback.matches(registry.name());
+            return (isLocal ? "" : "server = " + Toml.quoted(registry.base()) + "\n") + certificates(tls().and(all), "")
+                    + "\n";
+        }
+        // The registry itself remains the last resort, and the destination of pushes.
+        return certificates(tls(), "") + HostsFile.header(registry.base()) + "\n"
+                + (registry.hasApiPath() ? "  override_path = true\n" : "")
+                + "  capabilities = [\"pull\", \"resolve\"]\n" + certificates(all, "  ");
+    }
+
+    /**
+     * The mirror's table, without the last line break.
+     *
+     * @param authorities containerd requests tokens with the TLS settings of the host that sent the challenge
+     */
+    String entry(String mark, List<Path> authorities) {
+        Optional<HostsFile.Route> direct = configured.routeTo(registry);
+        boolean resolves = direct.map(route -> route.can("resolve")).orElse(true);
+        String login = direct.stream()
+                .flatMap(route -> route.settings().path("header").properties().stream())
+                .filter(header -> header.getKey().equalsIgnoreCase("Authorization"))
+                .map(header -> "  header = { Authorization = " + header.getValue() + " }\n")
+                .findFirst()
+                .orElse("");
+        return HostsFile.header(mirror()) + mark + "\n"
+                + "  capabilities = " + Toml.array(resolves ? List.of("pull", "resolve") : List.of("pull")) + "\n"
+                + certificates(new TlsFiles(authorities, isGenerated() ? tls().clients() : List.of()), "  ")
+                + login
+                + "  dial_timeout = \"1s\"";
+    }
+
+    private static String certificates(TlsFiles files, String indent) {
+        String pairs = files.clients().stream()
+                .map(client -> Toml.array(List.of(client.certificate(), client.key())))
+                .collect(Collectors.joining(", "));
+        return (files.authorities().isEmpty() ? "" : indent + "ca = " + Toml.array(files.authorities()) + "\n")
+                + (pairs.isEmpty() ? "" : indent + "client = [" + pairs + "]\n");
+    }
+}

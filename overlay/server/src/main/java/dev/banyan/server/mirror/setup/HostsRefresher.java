@@ -1,0 +1,58 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.server.mirror.config.MirrorSettings;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the files that the set-up has generated in {@code banyan.mirror.hosts-directory} current. They hide the operator's
+ * certificates and defaults, and containerd fails every pull if they name a missing file.
+ */
+public final class HostsRefresher implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HostsRefresher.class);
+
+    /** Well below the 10 s after which a kubelet retries a pull. */
+    private static final long PERIOD_SECONDS = 2;
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "banyan-hosts-refresher");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private List<String> loggedWarnings = List.of();
+
+    /** Does nothing without a hosts directory. */
+    public void start(MirrorSettings settings, Optional<Path> caFile) {
+        settings.hostsDirectory().ifPresent(root -> {
+            var unused = timer.scheduleWithFixedDelay(
+                    () -> refresh(root, settings, caFile), 0, PERIOD_SECONDS, TimeUnit.SECONDS);
+        });
+    }
+
+    private void refresh(Path root, MirrorSettings settings, Optional<Path> caFile) {
+        List<String> warnings = new ArrayList<>();
+        try {
+            new ContainerdSetup(root, LOG::info, warnings::add).refresh(settings, caFile);
+        } catch (IOException | RuntimeException e) {
+            warnings.add("containerd's pulls may fail until you run 'banyan mirror setup containerd --write " + root
+                    + "': " + e.getMessage());
+        }
+        if (!warnings.equals(loggedWarnings)) {
+            warnings.forEach(LOG::warn);
+        }
+        loggedWarnings = warnings;
+    }
+
+    @Override
+    public void close() {
+        timer.shutdown();
+    }
+}

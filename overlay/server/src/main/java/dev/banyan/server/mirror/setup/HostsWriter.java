@@ -1,0 +1,168 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.overlay.durable.AtomicFile;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
+import java.nio.file.attribute.PosixFilePermission;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Changes the files below containerd's {@code config_path} so that pulls work after every step. An empty folder would hide other
+ * folders, so folders appear and disappear by renaming; a CA file exists for as long as it is named. Blocking; needs the {@link HostsLock}.
+ */
+record HostsWriter(Path root, AtomicFile.Opener opener) {
+    /** No registry has this name. */
+    private static final String STAGING = ".banyan-staging";
+
+    /** An empty file in the root, and in each of its parents, if Banyan has created that directory. */
+    private static final String CREATED = ".banyan-created";
+
+    /**
+     * Writes a folder's files, and returns whether anything changed.
+     *
+     * @param model gives its owner and permissions to {@code hosts.toml}, which may contain passwords; need not exist
+     */
+    boolean write(HostsFolder folder, String text, String authorities, Path model) throws IOException {
+        boolean isNew = Files.notExists(folder.path());
+        Path place = isNew ? root.resolve(STAGING) : folder.path();
+        if (isNew) {
+            discardStaging();
+            // The model's directory may be all that protects its passwords.
+            Path like = Objects.requireNonNull(model.getParent());
+            at(place)
+                    .withSetup(Files.exists(model) ? created -> copyAccess(like, created) : HostsWriter::makeReadable)
+                    .createDirectories();
+        }
+        Path copy = place.resolve(HostsFolder.CA_COPY);
+        boolean hasNewCopy = !authorities.isEmpty()
+                && !(Files.isRegularFile(copy, LinkOption.NOFOLLOW_LINKS)
+                        && Files.size(copy) == authorities.length()
+                        && Files.readString(copy, StandardCharsets.ISO_8859_1).equals(authorities));
+        if (hasNewCopy) {
+            at(copy).withSetup(HostsWriter::makeReadable).write(authorities);
+        }
+        boolean hasNewText = !folder.text().equals(Optional.of(text));
+        if (hasNewText) {
+            Path draft = place.resolve(HostsFolder.DRAFT);
+            at(draft)
+                    .withPermissions("rw-------")
+                    .withSetup(Files.exists(model) ? created -> copyAccess(model, created) : HostsWriter::makeReadable)
+                    .write(text);
+            at(place.resolve(HostsFile.NAME)).moveFrom(draft);
+        }
+        if (isNew) {
+            at(folder.path()).moveFrom(place);
+        }
+        removeUnused(folder, text);
+        return hasNewCopy || hasNewText;
+    }
+
+    /** Removes Banyan's changes from a folder, and returns whether there were any. */
+    boolean restore(HostsFolder folder) throws IOException {
+        if (folder.isCreated()) {
+            discardStaging();
+            at(root.resolve(STAGING)).moveFrom(folder.path());
+            discardStaging();
+            return true;
+        }
+        if (folder.original().isPresent()) {
+            if (!folder.original().equals(folder.text())) {
+                // An edit within the mirror's table can leave a remainder that containerd would reject.
+                HostsFile.parse(folder.path(), folder.original().get());
+            }
+            return write(folder, folder.original().get(), "", folder.file());
+        }
+        boolean existed = folder.text().isPresent() && at(folder.file()).delete();
+        removeUnused(folder, "");
+        return existed;
+    }
+
+    private void removeUnused(HostsFolder folder, String text) throws IOException {
+        if (!text.contains(HostsFolder.CA_COPY)) {
+            at(folder.path().resolve(HostsFolder.CA_COPY)).delete();
+        }
+        for (String name : HostsFolder.TEMPORARY_FILES) {
+            at(folder.path().resolve(name)).delete();
+        }
+    }
+
+    /** Removes what an interrupted run has left. */
+    void discardStaging() throws IOException {
+        Path staging = root.resolve(STAGING);
+        if (Files.isDirectory(staging, LinkOption.NOFOLLOW_LINKS)) {
+            for (Path file : list(staging)) {
+                Files.delete(file);
+            }
+            at(staging).delete();
+        }
+    }
+
+    /** Removes the root and its parents, as far as Banyan has created them and they are empty. */
+    void removeRoot() throws IOException {
+        for (Path path = root; path != null && at(path.resolve(CREATED)).delete(); path = path.getParent()) {
+            if (list(path).isEmpty()) {
+                at(path).delete();
+            }
+        }
+    }
+
+    void createRoot() throws IOException {
+        at(root).withSetup(created -> {
+                    makeReadable(created);
+                    at(created.resolve(CREATED)).write("");
+                })
+                .createDirectories();
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    /** Overrides the umask, because an unprivileged client fails on a file that it cannot read. */
+    private static void makeReadable(Path path) throws IOException {
+        PosixFileAttributeView view = access(path);
+        if (view != null) {
+            view.setPermissions(PosixFilePermissions.fromString(Files.isDirectory(path) ? "rwxr-xr-x" : "rw-r--r--"));
+        }
+    }
+
+    private static void copyAccess(Path model, Path path) throws IOException {
+        PosixFileAttributeView view = access(path);
+        if (view == null) {
+            return;
+        }
+        PosixFileAttributes wanted = Files.readAttributes(model, PosixFileAttributes.class);
+        try {
+            view.setGroup(wanted.group());
+            view.setOwner(wanted.owner());
+        } catch (FileSystemException e) {
+            // A container lacks the capability. Nobody loses read access if everybody has it.
+            if (!wanted.permissions().contains(PosixFilePermission.OTHERS_READ)) {
+                throw e;
+            }
+        }
+        view.setPermissions(wanted.permissions());
+    }
+
+    /** The owner of a folder could replace a new file with a link. */
+    private static @Nullable PosixFileAttributeView access(Path path) {
+        return Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private AtomicFile at(Path path) {
+        return AtomicFile.at(path, opener);
+    }
+}

@@ -1,0 +1,58 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.overlay.fetch.origin.TlsFiles;
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.config.Registry;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The CAs and client certificates that containerd uses for the servers of the mirrored registries. Blocking; any thread. */
+public final class RegistryCertificates implements TlsFiles.Source {
+    private static final Logger LOG = LoggerFactory.getLogger(RegistryCertificates.class);
+
+    private final HostsDirectory directory;
+    private final Collection<Registry> registries;
+
+    private RegistryCertificates(HostsDirectory directory, Collection<Registry> registries) {
+        this.directory = directory;
+        this.registries = registries;
+    }
+
+    /** Returns the certificates in {@code banyan.mirror.hosts-directory}; none if that is not set. */
+    public static TlsFiles.Source from(MirrorSettings settings) {
+        return settings.hostsDirectory()
+                .<TlsFiles.Source>map(root -> new RegistryCertificates(
+                        new HostsDirectory(root), settings.containerdPorts().keySet()))
+                .orElse(server -> TlsFiles.NONE);
+    }
+
+    @Override
+    public TlsFiles of(HttpUrl server) {
+        return registries.stream()
+                .filter(registry -> HttpUrl.of(registry.base()).server().equals(server.server()))
+                .map(this::filesOf)
+                .reduce(TlsFiles.NONE, TlsFiles::and);
+    }
+
+    private TlsFiles filesOf(Registry registry) {
+        try {
+            Optional<HostsFolder> found = directory.original(registry);
+            if (found.isEmpty()) {
+                return TlsFiles.NONE;
+            }
+            Path folder = found.get().path();
+            String text = found.get().original().orElse("");
+            HostsFile file = HostsFile.parse(folder, text);
+            TlsFiles named = file.routeTo(registry).map(HostsFile.Route::tls).orElse(TlsFiles.NONE);
+            return file.hasHostTable() ? named : named.and(TlsFiles.in(folder));
+        } catch (IOException e) {
+            LOG.warn("connecting to {} without containerd's certificates: {}", registry.name(), e.toString());
+            return TlsFiles.NONE;
+        }
+    }
+}

@@ -1,0 +1,247 @@
+package dev.banyan.server.mirror.setup;
+
+import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.server.mirror.common.Loopback;
+import dev.banyan.server.mirror.config.MirrorSettings;
+import dev.banyan.server.mirror.config.Registry;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Reads the configuration of a machine's container runtimes, and reports where they bypass the mirror. Blocking. */
+public final class RuntimeSurvey {
+    /** The kind of an observation. */
+    public enum Kind {
+        /** A runtime pulls from a registry through the mirror. */
+        USES,
+        /** A runtime pulls directly. */
+        BYPASSES,
+        /** The set-up was attempted, but is wrong. */
+        BROKEN,
+        /** The configuration is not visible to this process, or its effect depends on the registry. */
+        UNKNOWN
+    }
+
+    /**
+     * One result of the survey.
+     *
+     * @param text one line with the next step; for {@link Kind#USES}, the runtime
+     */
+    public record Observation(Kind kind, String text) {}
+
+    private interface Part {
+        void examine() throws IOException;
+    }
+
+    private static final String CONTAINERD_CONFIG = "etc/containerd/config.toml";
+
+    private final MirrorSettings settings;
+    private final Path root;
+    private final List<Observation> observations = new ArrayList<>();
+
+    private RuntimeSurvey(MirrorSettings settings, Path root) {
+        this.settings = settings;
+        this.root = root;
+    }
+
+    /** Examines the machine whose file system starts at {@code root}. Returns nothing if it shows no runtime. */
+    public static List<Observation> of(MirrorSettings settings, Path root) {
+        RuntimeSurvey survey = new RuntimeSurvey(settings, root);
+        survey.examine("Docker", survey::docker);
+        if (!settings.containerdPorts().isEmpty()) {
+            survey.examine("containerd", survey::containerd);
+            survey.examine("podman", survey::podman);
+        }
+        return List.copyOf(survey.observations);
+    }
+
+    /** Returns a warning if this machine's containerd is visibly not configured to read a hosts directory. */
+    public static Optional<String> unread(Path directory, Path root) {
+        Path file = root.resolve(CONTAINERD_CONFIG);
+        try {
+            ContainerdConfig config = ContainerdConfig.read(root, file);
+            Path used = config.hostsDirectory(root);
+            if (Files.notExists(file)
+                    || !config.hasCri()
+                    || (Files.exists(used) && Files.isSameFile(used, directory))) {
+                return Optional.empty();
+            }
+            return Optional.of("Kubernetes may not read " + directory + ": config_path in " + file + " is "
+                    + (config.configPath().isEmpty() ? "not set" : config.configPath()));
+        } catch (IOException e) {
+            return Optional.of("cannot check containerd's config_path: " + ContainerdSetup.reason(e));
+        }
+    }
+
+    private void examine(String runtime, Part part) {
+        try {
+            part.examine();
+        } catch (IOException e) {
+            add(Kind.UNKNOWN, "cannot read the configuration of " + runtime + ": " + ContainerdSetup.reason(e));
+        }
+    }
+
+    private void add(Kind kind, String text) {
+        observations.add(new Observation(kind, text));
+    }
+
+    private boolean isInstalled(String program) {
+        return Stream.of("usr/bin", "usr/sbin", "usr/local/bin")
+                .anyMatch(path -> Files.exists(root.resolve(path).resolve(program)));
+    }
+
+    private void containerd() throws IOException {
+        Path file = root.resolve(CONTAINERD_CONFIG);
+        Optional<Path> declared = settings.hostsDirectory();
+        boolean servesOnlyDocker = isInstalled("dockerd") && !isInstalled("kubelet");
+        boolean isVisible = (Files.exists(file) || isInstalled("containerd")) && !servesOnlyDocker;
+        ContainerdConfig config = isVisible ? ContainerdConfig.read(root, file) : new ContainerdConfig(false, "");
+        Kind bypass = declared.isPresent() ? Kind.BROKEN : Kind.BYPASSES;
+        if (!config.hasCri()) {
+            declared.ifPresent(directory -> hosts(directory, bypass));
+        } else if (config.configPath().isEmpty()) {
+            add(
+                    bypass,
+                    "containerd may bypass the mirror: " + file
+                            + " has no config_path, which containerd 1 needs; set it"
+                            + " to /etc/containerd/certs.d in the registry section of the CRI plugin, move any"
+                            + " registry.mirrors and TLS settings from there into that directory, and restart containerd");
+        } else {
+            if (config.configPath().contains(":")) {
+                add(
+                        Kind.UNKNOWN,
+                        "some versions of containerd 2 bypass the mirror, because config_path in " + file
+                                + " is a list; name one directory");
+            }
+            hosts(config.hostsDirectory(root), bypass);
+        }
+    }
+
+    private void hosts(Path path, Kind bypass) {
+        settings.containerdPorts()
+                .forEach((registry, port) ->
+                        examine("containerd", () -> hosts(new HostsDirectory(path), registry, port, bypass)));
+    }
+
+    private void hosts(HostsDirectory directory, Registry registry, int port, Kind bypass) throws IOException {
+        Optional<Path> current = directory.current(registry);
+        HostsFolder folder = current.isPresent() ? HostsFolder.read(current.get()) : directory.target(registry);
+        List<HostsFile.Route> routes;
+        try {
+            HostsFile file = HostsFile.parse(folder.path(), folder.text().orElse(""));
+            file.checkValues();
+            routes = file.routes(registry);
+        } catch (IOException e) {
+            add(bypass, "containerd bypasses the mirror for " + registry.name() + ": " + e.getMessage());
+            return;
+        }
+        String advice = "; run 'banyan mirror setup containerd --write " + directory.root() + "'";
+        boolean isOutdated = folder.isGenerated();
+        try {
+            HostsPlan plan = HostsPlan.of(directory, registry, port);
+            plan.obstacles(settings).forEach(text -> add(Kind.UNKNOWN, text));
+            isOutdated = isOutdated && !plan.isRepeatedBy(folder);
+            if (plan.hasMirror() && !folder.isGenerated()) {
+                advice = "; edit that file";
+            }
+        } catch (AccessDeniedException e) {
+            throw e;
+        } catch (IOException e) {
+            advice += " after resolving this: " + ContainerdSetup.reason(e);
+        }
+        if (portsOf(registry, port).noneMatch(own -> routes.get(0).leadsTo(HttpUrl.parse("http://127.0.0.1:" + own)))) {
+            add(
+                    bypass,
+                    "containerd bypasses the mirror for " + registry.name() + ": " + folder.file()
+                            + (folder.text().isEmpty()
+                                    ? " does not exist"
+                                    : " leads to "
+                                            + HttpUrl.redact(routes.get(0).url()) + " first, not to 127.0.0.1:" + port)
+                            + advice);
+            return;
+        }
+        add(Kind.USES, "containerd");
+        // Other paths may exist on the host only.
+        List<Path> missing = routes.stream()
+                .flatMap(route -> route.tls().paths().stream())
+                .filter(path -> path.startsWith(directory.root()) && Files.notExists(path))
+                .distinct()
+                .toList();
+        for (Path path : missing) {
+            add(
+                    Kind.BROKEN,
+                    "containerd cannot pull from " + registry.name() + ": " + folder.file() + " names " + path
+                            + ", which does not exist" + advice);
+        }
+        if (isOutdated && missing.isEmpty()) {
+            add(Kind.BROKEN, folder.file() + " hides other settings or certificates of " + registry.name() + advice);
+        }
+    }
+
+    private Stream<Integer> portsOf(Registry registry, int usual) {
+        return settings.allPorts().stream()
+                .filter(port ->
+                        port == usual || registry.equals(settings.ports().get(port)));
+    }
+
+    private void docker() throws IOException {
+        if (!isInstalled("dockerd")) {
+            return;
+        }
+        DockerDaemon daemon = DockerDaemon.read(root.resolve("etc"));
+        String advice = "; see 'banyan mirror setup docker'";
+        if (daemon.mirrors().stream().anyMatch(mirror -> Loopback.isAt(settings.port(), mirror))) {
+            add(
+                    Kind.BROKEN,
+                    "registry-mirrors in " + daemon.file() + " names banyan.mirror.port, which serves pushed images"
+                            + " to Docker and not those of Docker Hub" + advice);
+        }
+        HostsDirectory hosts = new HostsDirectory(root.resolve("etc/docker/certs.d"));
+        String first = daemon.mirrors().stream().findFirst().orElse("");
+        for (Map.Entry<Registry, Integer> entry : settings.containerdPorts().entrySet()) {
+            Registry registry = entry.getKey();
+            boolean isHub = registry.name().equals(Registry.DOCKER_HUB);
+            if (isHub
+                    && settings.dockerPort()
+                            .filter(port -> Loopback.isAt(port, first))
+                            .isPresent()) {
+                add(Kind.USES, "Docker");
+            } else if (daemon.settings().at("/features/containerd-snapshotter").asBoolean()) {
+                hosts(hosts, registry, entry.getValue(), Kind.BYPASSES);
+            } else {
+                add(
+                        Kind.BYPASSES,
+                        "Docker bypasses the mirror for " + registry.name() + ": " + daemon.file()
+                                + (isHub
+                                        ? " does not name it first in registry-mirrors"
+                                        : " does not enable the containerd image store")
+                                + advice);
+            }
+        }
+    }
+
+    private void podman() throws IOException {
+        if (!isInstalled("podman") && !isInstalled("crio")) {
+            return;
+        }
+        PodmanRegistries present = PodmanRegistries.read(root.resolve("etc"));
+        for (Registry registry : settings.containerdPorts().keySet()) {
+            for (PodmanRegistries.Entry entry : present.of(registry)) {
+                if (portsOf(registry, 0).anyMatch(entry::startsWithMirror)) {
+                    add(Kind.USES, "podman");
+                } else if (!entry.excludes(registry)) {
+                    add(
+                            Kind.BYPASSES,
+                            "podman and CRI-O bypass the mirror for " + entry.prefix() + ": " + entry.file()
+                                    + " does not name its port in banyan.mirror.ports as the first mirror; see 'banyan mirror setup podman'");
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,82 @@
+package dev.banyan.server.mirror.setup;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.node.TextNode;
+import com.fasterxml.jackson.dataformat.toml.TomlMapper;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** Reads and writes the TOML of container runtimes. The library writes dotted keys, but containerd orders hosts by table headers. */
+final class Toml {
+    private static final int FILE_BYTES_MAX = 1 << 20;
+    private static final TomlMapper MAPPER = new TomlMapper();
+
+    private Toml() {}
+
+    /** Returns the text of a file, or empty if it does not exist. */
+    static Optional<String> text(Path file) throws IOException {
+        if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+            return Optional.empty();
+        }
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new IOException(file + " is not a regular file");
+        }
+        try (InputStream in = Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(FILE_BYTES_MAX);
+            String text = new String(bytes, StandardCharsets.UTF_8);
+            if (in.read() >= 0 || !Arrays.equals(bytes, text.getBytes(StandardCharsets.UTF_8))) {
+                throw new IOException(file + " is not UTF-8 text of at most " + FILE_BYTES_MAX + " bytes");
+            }
+            return Optional.of(text);
+        }
+    }
+
+    /** @param file for the error message */
+    static ObjectNode parse(Path file, String text) throws IOException {
+        try {
+            return MAPPER.readValue(text + "\n", ObjectNode.class);
+        } catch (JsonProcessingException e) {
+            throw new IOException(file + " is not valid TOML: " + e.getOriginalMessage(), e);
+        }
+    }
+
+    static String quoted(Object text) {
+        return TextNode.valueOf(text.toString()).toString();
+    }
+
+    static String array(List<?> texts) {
+        return texts.stream().map(Toml::quoted).collect(Collectors.joining(", ", "[", "]"));
+    }
+
+    /** Returns one line for each key of a table. */
+    static String keys(JsonNode table, String indent) {
+        return table.properties().stream()
+                .map(entry -> indent + pair(entry) + "\n")
+                .collect(Collectors.joining());
+    }
+
+    private static String pair(Map.Entry<String, JsonNode> entry) {
+        String key = entry.getKey();
+        return (key.matches("[\\w-]+") ? key : quoted(key)) + " = " + value(entry.getValue());
+    }
+
+    private static String value(JsonNode value) {
+        if (value.isObject()) {
+            return value.properties().stream().map(Toml::pair).collect(Collectors.joining(", ", "{ ", " }"));
+        }
+        return value.isArray()
+                ? value.valueStream().map(Toml::value).collect(Collectors.joining(", ", "[", "]"))
+                : value.toString();
+    }
+}
