@@ -39,7 +39,11 @@
 
   <properties>
     <!-- The version of all artifacts. VersionCopiesTest copies it to the chart and the manual. -->
-    <revision>0.2.0</revision>
+    <revision>0.3.0-SNAPSHOT</revision>
+    <!-- The latest release, with which the profile "released-api" compares the libraries. -->
+    <banyan.baseline.commit>d13fc4ef</banyan.baseline.commit>
+    <banyan.baseline.version>0.2.0</banyan.baseline.version>
+    <banyan.baseline.directory>integrations</banyan.baseline.directory>
     <!-- The publisher's details, which .ci/build-release takes as options. -->
     <banyan.url />
     <banyan.scm />
@@ -517,6 +521,35 @@
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.27.0</version>
+          <configuration>
+            <newVersion>
+              <file>
+                <path>${project.build.directory}/${project.build.finalName}.jar</path>
+              </file>
+            </newVersion>
+            <parameter>
+              <onlyModified>true</onlyModified>
+              <ignoreMissingOldVersion>false</ignoreMissingOldVersion>
+              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
+              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+            </parameter>
+          </configuration>
+          <executions>
+            <execution>
+              <id>api-of-latest-release</id>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <phase>verify</phase>
+              <configuration>
+                <oldVersion>
+                  <file>
+                    <path>${banyan.former}/${banyan.baseline.commit}/${banyan.baseline.directory}/${project.artifactId}-${banyan.baseline.version}.jar</path>
+                  </file>
+                </oldVersion>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
         <plugin>
           <artifactId>maven-javadoc-plugin</artifactId>

@@ -289,7 +289,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Compares the public API with that of each release; -Dbanyan.former is the output of .ci/former-build. -->
+    <!-- Compares the public API with the latest release (see the parent) and the 0.1.0 builds; -Dbanyan.former is the output of .ci/former-build. -->
     <profile>
       <id>released-api</id>
       <activation>
@@ -297,27 +297,22 @@
           <name>banyan.former</name>
         </property>
       </activation>
+      <properties>
+        <banyan.baseline.directory>lib</banyan.baseline.directory>
+      </properties>
       <build>
         <plugins>
           <plugin>
             <groupId>com.github.siom79.japicmp</groupId>
             <artifactId>japicmp-maven-plugin</artifactId>
             <configuration>
-              <newVersion>
-                <file>
-                  <path>${project.build.directory}/${project.build.finalName}.jar</path>
-                </file>
-              </newVersion>
               <parameter>
                 <includes>
                   <include>dev.banyan.overlay</include>
                 </includes>
                 <!-- The packages below it are internal. -->
                 <includeExclusively>true</includeExclusively>
-                <onlyModified>true</onlyModified>
                 <postAnalysisScript>${project.basedir}/src/test/api/auto-closeable.groovy</postAnalysisScript>
-                <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-                <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
               </parameter>
             </configuration>
             <executions>

@@ -156,5 +156,21 @@
         </plugins>
       </build>
     </profile>
+    <profile>
+      <id>released-api</id>
+      <activation>
+        <property>
+          <name>banyan.former</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>com.github.siom79.japicmp</groupId>
+            <artifactId>japicmp-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
   </profiles>
 </project>

@@ -18,6 +18,9 @@
       <releases>
         <checksumPolicy>fail</checksumPolicy>
       </releases>
+      <snapshots>
+        <checksumPolicy>fail</checksumPolicy>
+      </snapshots>
     </repository>
   </repositories>
 

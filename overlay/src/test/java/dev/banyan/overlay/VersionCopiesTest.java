@@ -12,9 +12,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files that are used without a build contain copies of the POM's version. {@code -Dbanyan.docs.update=true} rewrites them. */
 class VersionCopiesTest {
+    /** The lookbehind excludes the two commands of the upgrade guide that name the previous release. */
     private static final Pattern COPY = Pattern.compile(
-            "(?m)(banyan(?:-chart|-image)?[-_:]|^version: |^appVersion: \"|^ARG VERSION=|banyan-[a-z-]+</artifactId>\\s*<version>)"
-                    + "\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?");
+            "(?m)(?<!cp -p /opt/|--force-confold \\./)"
+ + "(image\\.tag=|banyan(?:-chart|-image)?[-_:]|^version: |^appVersion: \"|^ARG VERSION=|banyan-[a-z-]+</artifactId>\\s*<version>)"
+                    + "\\d+\\.\\d+\\.\\d+(?:[-~]SNAPSHOT)?");
     private static final Path UPGRADE = Manual.DOCS.resolve("guides/upgrade.md");
 
     @ParameterizedTest
@@ -29,7 +31,7 @@ class VersionCopiesTest {
     @Test
     void theManualNamesTheArtifactsOfTheBuild() throws IOException {
         for (Path page : Manual.pages()) {
-            if (!page.equals(UPGRADE) && !page.endsWith("CHANGELOG.md")) {
+            if (!page.endsWith("CHANGELOG.md")) {
                 verifyCopies(page);
             }
         }
@@ -37,7 +39,7 @@ class VersionCopiesTest {
 
     @Test
     void onlyTheUpgradePageIdentifiesReleasesByCommit() throws IOException {
-        Pattern commit = Pattern.compile("9fd39a4|00ab4d5|6bb7422");
+        Pattern commit = Pattern.compile("9fd39a4|00ab4d5|6bb7422|d13fc4e");
 
         assertThat(Manual.pages())
                 .filteredOn(page -> commit.matcher(Manual.read(page)).find())
@@ -46,6 +48,6 @@ class VersionCopiesTest {
 
     private static void verifyCopies(Path file) throws IOException {
         GeneratedPage.verifyFile(
-                file, COPY.matcher(Manual.read(file)).replaceAll(copy -> copy.group(1) + BuildVersion.get()));
+                file, COPY.matcher(Manual.read(file)).replaceAll(copy -> copy.group(1) + (copy.group(1).equals("banyan_") ? BuildVersion.debian() : BuildVersion.get())));
     }
 }

@@ -62,7 +62,7 @@ public final class PackageFiles {
 
                  -- %s  %s
                 """.formatted(
-                        BuildVersion.get(),
+                        BuildVersion.debian(),
                         maintainer,
                         DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss Z", Locale.ROOT)
                                 .format(released.atOffset(ZoneOffset.UTC)));

@@ -17,6 +17,11 @@ public final class BuildVersion {
         return VERSION;
     }
 
+    /** Returns the version of the Debian package, in which a tilde sorts a snapshot before its release. */
+    public static String debian() {
+        return VERSION.replace("-SNAPSHOT", "~SNAPSHOT");
+    }
+
     private static String read() {
         Properties properties = new Properties();
         try (InputStream in = BuildVersion.class.getResourceAsStream("version.properties")) {

@@ -2,6 +2,7 @@ package dev.banyan.dist.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.overlay.Repository;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,7 +21,7 @@ class ReadmeTest {
         try (Lab lab = new Lab(directory);
                 Walkthrough page = new Walkthrough(Repository.ROOT.resolve("README.md"))) {
             Machine laptop = lab.boot("laptop", "runtimes");
-            laptop.run("tar xf $(ls /packages/* | grep 'banyan-[0-9.]*tar.gz$') --strip-components 1 -C /srv");
+            laptop.run("tar xf /packages/banyan-" + BuildVersion.get() + ".tar.gz --strip-components 1 -C /srv");
             laptop.startDocker();
 
             page.skip("apt-get install", "the lab cannot reach Debian's packages");

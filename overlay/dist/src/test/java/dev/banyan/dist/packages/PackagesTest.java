@@ -84,7 +84,7 @@ class PackagesTest {
             assertThat(control.get("/" + script).permissions()).as(script).isEqualTo("755");
         }
         assertThat(control.get("/control").text())
-                .contains("\nVersion: " + VERSION, "\nArchitecture: all\n", "| java17-runtime-headless");
+                .contains("\nVersion: " + BuildVersion.debian(), "\nArchitecture: all\n", "| java17-runtime-headless");
     }
 
     @Test
