@@ -58,10 +58,17 @@ public final class CommandProcess implements AutoCloseable {
         }
         boolean current = classPath.equals(THIS_BUILD);
         command.addAll(current ? TestClassArchive.options() : List.of("-cp", classPath));
-        boolean hasServerJar = current || Files.exists(Path.of(classPath.replace("*", "banyan-server-0.1.0.jar")));
-        command.add(hasServerJar ? Main.class.getName() : EARLY_MAIN);
+        command.add(current || hasServerJar(classPath) ? Main.class.getName() : EARLY_MAIN);
         command.addAll(List.of(arguments));
         return new ProcessBuilder(command);
+    }
+
+    private static boolean hasServerJar(String classPath) {
+        try (var jars = Files.newDirectoryStream(Path.of(classPath).getParent(), "banyan-server-*.jar")) {
+            return jars.iterator().hasNext();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public static CommandProcess start(ProcessBuilder builder) throws IOException {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The settings of all released builds remain valid, whether or not the settings reference lists them. */
 class ReleasedSettingsTest {
+    private static final String LATEST = "d13fc4ef";
     private static final Path RELEASED = Path.of("src/test/resources/released-settings");
 
     private static void check(String setting) {
@@ -32,7 +33,7 @@ class ReleasedSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"9fd39a4", "00ab4d57", "6bb74226"})
+    @ValueSource(strings = {"9fd39a4", "00ab4d57", "6bb74226", LATEST})
     void everySettingIsStillAccepted(String build) {
         assertThatCode(() -> NodeConfig.check(defaultsOf(build))).doesNotThrowAnyException();
     }
@@ -41,13 +42,13 @@ class ReleasedSettingsTest {
     void theDefaultsAreThoseOfTheLatestRelease() {
         assertThat(NodeSettings.of(NodeConfig.load(List.of("banyan.name=a")).config()))
                 .usingRecursiveComparison()
-                .isEqualTo(NodeSettings.of(defaultsOf("6bb74226").config()));
+                .isEqualTo(NodeSettings.of(defaultsOf(LATEST).config()));
     }
 
     /** The latest build's file includes the earlier ones. Only a setting that is read can reject a value. */
     @Test
     void everyConstantIsStillRead() {
-        Config released = defaultsOf("6bb74226").config().withOnlyPath("banyan");
+        Config released = defaultsOf(LATEST).config().withOnlyPath("banyan");
         List<String> constants = released.withoutPath("banyan.pekko").entrySet().stream()
                 .map(Map.Entry::getKey)
                 .filter(key -> !key.matches("banyan\\.tree\\.(sim|forest)\\..*"))

@@ -5,6 +5,9 @@ import static dev.banyan.dist.lab.KubernetesCluster.REGISTRY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import dev.banyan.dist.processes.Release;
 import dev.banyan.overlay.status.BuildVersion;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -205,25 +208,12 @@ class KubernetesTest {
         assertThat(pullNewImage()).isLessThan(1.1);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0_SECOND")
     @Order(9)
-    void anUpgradeOfTheReleasedChartKeepsTheClusterAndLeavesTheHostsAlone() throws IOException {
+    void anUpgradeOfTheReleasedChartKeepsTheClusterAndLeavesTheHostsAlone(Release release) throws IOException {
         removeEverything();
-        cluster.share("git archive --prefix former/ 6bb74226 conf/kubernetes/chart | tar x -C \"$SHARE\"; cp -rL '"
-                + System.getProperty("banyan.former") + "/6bb74226/lib' \"$SHARE/former\"");
-        control.run("""
-                podman build --network host --pull=never -t %1$s/banyan:former -f - /share/former <<END && podman push -q %1$s/banyan:former
-                FROM %1$s/banyan:%2$s
-                RUN rm -r /opt/banyan-%2$s/lib /opt/banyan-%2$s/build
-                COPY lib /opt/banyan-%2$s/lib
-                END
-                """.formatted(REGISTRY, BuildVersion.get()));
-        control.run(
-                "helm install banyan /share/former/conf/kubernetes/chart -n banyan --create-namespace --set core.replicas=2,image.tag=former,image.repository="
-                        + REGISTRY + "/banyan >notes");
-        control.awaitSuccess("kubectl -n banyan get pod banyan-core-0");
-        control.run("grep '^  ' notes | bash -e");
-        cluster.delete("pods --field-selector metadata.name!=banyan-core-0 --now");
+        installRelease(release);
         awaitOneCluster(2);
         String identities =
                 "cat /var/lib/banyan/state/identity/certificate.pem; kubectl -n banyan exec banyan-core-0 -c banyan -- ls /var/lib/banyan/state/issuer/tokens";
@@ -255,6 +245,30 @@ class KubernetesTest {
         assertThat(cluster.kubectl("exec ds/banyan -- banyan members"))
                 .contains("banyan-seed-0", "banyan-seed-1", "banyan-seed-2");
         assertThat(cluster.logs()).doesNotContain("another partition");
+    }
+
+    /** Each release has its own tag, because the kubelets cache images. */
+    private static void installRelease(Release release) throws IOException {
+        cluster.share("git archive --prefix %1$s/ %1$s conf/kubernetes/chart | tar x -C \"$SHARE\"; cp -rL '%2$s' \"$SHARE/%1$s\""
+                .formatted(release.commit, release.lib()));
+        control.run("""
+                podman build --network host --pull=never -t %1$s/banyan:%3$s -f - /share/%3$s <<END && podman push -q %1$s/banyan:%3$s
+                FROM %1$s/banyan:%2$s
+                RUN rm -r /opt/banyan-%2$s/lib /opt/banyan-%2$s/build
+                COPY lib /opt/banyan-%2$s/lib
+                END
+                """.formatted(REGISTRY, BuildVersion.get(), release.commit));
+        String install = "helm install banyan /share/%1$s/conf/kubernetes/chart -n banyan --create-namespace --set core.replicas=2,image.tag=%1$s,image.repository=%2$s/banyan"
+                .formatted(release.commit, REGISTRY);
+        if (release == Release.V0_1_0_THIRD) {
+            // This chart's notes tell the operator to create the join tokens.
+            control.run(install + " >notes");
+            control.awaitSuccess("kubectl -n banyan get pod banyan-core-0");
+            control.run("grep '^  ' notes | bash -e");
+            cluster.delete("pods --field-selector metadata.name!=banyan-core-0 --now");
+        } else {
+            control.run(install + " --wait");
+        }
     }
 
     /** The code block of the guide that contains a text. */

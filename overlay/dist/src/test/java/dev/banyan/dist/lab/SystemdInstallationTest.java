@@ -2,6 +2,8 @@ package dev.banyan.dist.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import dev.banyan.dist.processes.Release;
 import dev.banyan.overlay.status.BuildVersion;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,11 +29,11 @@ class SystemdInstallationTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"00ab4d57", "6bb74226"})
-    void anUpgradeFromAReleaseAsksNothing(String release) throws IOException {
+    @EnumSource
+    void anUpgradeFromAReleaseAsksNothing(Release release) throws IOException {
         try (Lab lab = new Lab(directory)) {
             Files.copy(
-                    Path.of(System.getProperty("banyan.former"), release, "banyan.deb"),
+                    release.debianPackage(),
                     lab.share.resolve("former.deb"));
             Machine machine = lab.boot("first", "systemd");
             machine.run("set -e; dpkg -i /share/former.deb; " + EDIT + "; systemctl enable --now banyan");
@@ -40,12 +42,13 @@ class SystemdInstallationTest {
         }
     }
 
-    @Test
-    void theGuidesUpgradeAndDowngradeKeepIdentitiesFilesAndDeployments() throws IOException {
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0_SECOND")
+    void theGuidesUpgradeAndDowngradeKeepIdentitiesFilesAndDeployments(Release release) throws IOException {
         try (Lab lab = new Lab(directory)) {
             Files.copy(
-                    Path.of(System.getProperty("banyan.former"), "6bb74226", "banyan.deb"),
-                    lab.share.resolve("banyan_0.1.0_all.deb"));
+                    release.debianPackage(),
+                    lab.share.resolve("banyan_" + release.version + "_all.deb"));
             Machine first = lab.boot("first", "systemd");
             Machine second = lab.boot("second", "systemd");
             String install = "set -e; dpkg -i /share/*.deb; %s; systemctl enable --now banyan";
@@ -64,7 +67,7 @@ class SystemdInstallationTest {
             // Stdin is empty, so a question would fail the installation.
             String upgrade = "set -e; cd /packages; " + GuideText.block("upgrade", "apt install ./");
             first.run(upgrade);
-            first.awaitSuccess("banyan members | grep 'second.* 0.1.0'");
+            first.awaitSuccess("banyan members | grep 'second.* " + release.version + "'");
             second.run(upgrade);
 
             assertThat(second.run("banyan version")).startsWith("banyan " + BuildVersion.get());
@@ -74,7 +77,7 @@ class SystemdInstallationTest {
             assertThat(second.run(deployed)).isEqualTo("1");
 
             for (Machine machine : List.of(second, first)) {
-                machine.run("set -e; cd /share; " + GuideText.block("upgrade", "--allow-downgrades"));
+                machine.run("set -e; cd /share; " + GuideText.block("upgrade", "--allow-downgrades").replace(Release.LATEST.version, release.version));
                 machine.awaitSuccess(HEALTH);
             }
             first.awaitSuccess("banyan members | grep second");

@@ -3,6 +3,8 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.security.TestAuthority;
 import dev.banyan.server.CommandProcess;
@@ -95,13 +97,14 @@ class CoreRestartTest {
         roll(1, false);
     }
 
-    @Test
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0_SECOND")
     @EnabledIfSystemProperty(
             named = "banyan.former",
             matches = ".+",
             disabledReason = "needs the builds of .ci/former-build")
-    void anUpgradeFromTheLatestReleaseKeepsOneCluster() throws Exception {
-        start(RollingUpgradeTest.LATEST, Optional.empty());
+    void anUpgradeFromAReleaseKeepsOneCluster(Release release) throws Exception {
+        start(release.classPath(), Optional.empty());
         roll(1, true);
     }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One deployment during a rolling upgrade from the latest release. Every node is a member and a deployer. See {@link RollingUpgradeTest} for the builds. */
+/** One deployment during a rolling upgrade from the third 0.1.0 build. Every node is a member and a deployer. See {@link Release} for the builds. */
 @Tag("long")
 @EnabledIfSystemProperty(
         named = "banyan.former",
@@ -41,7 +41,7 @@ class DeploymentUpgradeTest {
     @Tag("extended")
     void aDeploymentKeepsItsHistoryAndSharedPathsAndRefusesNewOptionsUntilAllAreUpgraded() throws Exception {
         try (ProcessFleet fleet = ProcessFleet.withEdges(directory, 3, SETTINGS)) {
-            fleet.all().forEach(node -> node.install(RollingUpgradeTest.LATEST));
+            fleet.all().forEach(node -> node.install(Release.V0_1_0_THIRD.classPath()));
             nodes = fleet.startAll().all();
             NodeProcess last = fleet.node("n1");
             NodeProcess first = fleet.node("n2");
@@ -165,7 +165,7 @@ class DeploymentUpgradeTest {
 
     private static void runReleased(NodeProcess node, String command) throws Exception {
         try (CommandProcess process =
-                CommandProcess.start(CommandProcess.from(RollingUpgradeTest.LATEST, arguments(node, command)))) {
+                CommandProcess.start(CommandProcess.from(Release.V0_1_0_THIRD.classPath(), arguments(node, command)))) {
             assertThat(process.exitCode()).as(process.out() + process.err()).isZero();
         }
     }

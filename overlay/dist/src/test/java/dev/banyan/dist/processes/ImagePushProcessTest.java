@@ -213,10 +213,10 @@ class ImagePushProcessTest {
             named = "banyan.former",
             matches = ".+",
             disabledReason = "needs the builds of .ci/former-build")
-    void aRootOfTheLatestReleaseIsNoTargetButRelaysThePush() throws Exception {
+    void aRootOfAReleaseWithoutImagesIsNoTargetButRelaysThePush() throws Exception {
         String image = smallImage();
         try (ProcessFleet fleet = fleet()) {
-            fleet.node("n1").install(RollingUpgradeTest.LATEST);
+            fleet.node("n1").install(Release.V0_1_0_THIRD.classPath());
             startThree(fleet);
             at(fleet.node("n2"), "image", "push", image).fails("n1 (it runs an earlier release");
             assertThat(at(fleet.node("n2"), "image", "push", image, "--where", "role=web")

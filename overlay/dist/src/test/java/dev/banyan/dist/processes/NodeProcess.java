@@ -4,6 +4,8 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.nio.file.StandardOpenOption;
+import dev.banyan.server.cli.identity.TokenCluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
@@ -114,6 +116,22 @@ public final class NodeProcess {
         if (process != null && process.isAlive()) {
             process.destroyForcibly();
         }
+    }
+
+    /** Adds settings below {@code banyan}, which apply from the next start. */
+    void configure(String settings) throws IOException {
+        Files.writeString(config, "banyan { " + settings + " }\n", StandardOpenOption.APPEND);
+    }
+
+    /** Runs a command of this build against the node, asserts that it succeeds, and returns its output. */
+    String run(String command, Object... arguments) {
+        Object[] all = Stream.concat(Stream.of(arguments), Stream.of("--node=" + config)).toArray();
+        return TokenCluster.run(words(command, all)).succeeds().out().strip();
+    }
+
+    /** Splits the command at spaces, and appends each argument as one word. */
+    static String[] words(String command, Object... arguments) {
+        return Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(arguments).map(String::valueOf)).toArray(String[]::new);
     }
 
     JsonNode get(String path) {

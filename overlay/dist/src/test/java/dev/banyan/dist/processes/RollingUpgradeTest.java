@@ -3,6 +3,9 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import java.util.stream.Stream;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.server.CommandProcess;
 import dev.banyan.server.Main;
@@ -28,10 +31,8 @@ import org.junit.jupiter.api.io.TempDir;
         disabledReason = "needs the builds of .ci/former-build")
 class RollingUpgradeTest {
     private static final int NODES = Integer.getInteger("banyan.nodes", 3);
-    static final String LATEST = classPathOf("6bb74226");
-
-    /** The release without edge nodes, deployments and revocations. */
-    private static final String FORMER = classPathOf("00ab4d57");
+    private static final String THIRD = Release.V0_1_0_THIRD.classPath();
+    private static final String SECOND = Release.V0_1_0_SECOND.classPath();
 
     private static final int FILE_BYTES = 20_000_000;
 
@@ -41,30 +42,31 @@ class RollingUpgradeTest {
     @TempDir
     Path directory;
 
-    private static String classPathOf(String release) {
-        return System.getProperty("banyan.former") + "/" + release + "/lib/*";
-    }
-
     @Test
-    @Tag("extended")
     void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromTheLatestRelease() throws Exception {
-        upgradeFrom(LATEST);
+        upgradeFrom(Release.LATEST.classPath());
+    }
+
+    static Stream<Release> earlierReleases() {
+        return Stream.of(Release.values()).filter(release -> release != Release.LATEST);
+    }
+
+    @ParameterizedTest
+    @MethodSource("earlierReleases")
+    @Tag("extended")
+    void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromAnEarlierRelease(Release release) throws Exception {
+        upgradeFrom(release.classPath());
     }
 
     @Test
     @Tag("extended")
-    void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromTheReleaseBefore() throws Exception {
-        upgradeFrom(FORMER);
-    }
-
-    @Test
     void edgeNodesOfEitherBuildExchangeFilesThroughACoreNodeOfTheOther() throws Exception {
         try (ProcessFleet fleet = new ProcessFleet(directory, 2, "link.threads = 1")) {
-            fleet.node("n1").install(LATEST);
+            fleet.node("n1").install(THIRD);
             fleet.startAll();
             NodeProcess current = edge("current", fleet.node("n1")).start();
             NodeProcess released =
-                    edge("released", fleet.node("n2")).install(LATEST).start();
+                    edge("released", fleet.node("n2")).install(THIRD).start();
             try {
                 List<NodeProcess> all = List.of(fleet.node("n1"), fleet.node("n2"), current, released);
                 all.forEach(node -> node.awaitTreeOf(all.size()));
@@ -83,7 +85,7 @@ class RollingUpgradeTest {
                 assertThat(outputAt("current", "doctor"))
                         .contains("note versions: the members run different versions: 2 on 0.1.0 (n1, released)");
 
-                restart(current, LATEST);
+                restart(current, THIRD);
                 awaitVersions("n2", "current 0.1.0", "n1 0.1.0", "n2 " + own, "released 0.1.0");
             } finally {
                 current.end();
@@ -119,14 +121,14 @@ class RollingUpgradeTest {
                     directory,
                     nodes.get(NODES - 1),
                     nodes.get(1),
-                    release.equals(FORMER) ? ".app.versions" : "app.versions");
+                    release.equals(SECOND) ? ".app.versions" : "app.versions");
             releases.storeWithTheFormerBuild(CRAWLING);
             // The first source runs the former build, the second one this build.
             upgradeUnderLoad(fleet, nodes.get(NODES - 1), nodes.subList(0, half));
             releases.assertThatWhatWasStoredIsWhole();
             releases.releaseAndRollBackFromTheFormerBuild();
             releases.releaseAndRollBackFromThisBuild();
-            if (release.equals(FORMER)) {
+            if (release.equals(SECOND)) {
                 releases.assertThatADeploymentIsRefused();
             } else {
                 releases.deployToBothBuilds();
@@ -142,7 +144,7 @@ class RollingUpgradeTest {
     void anEdgeWaitsForTheUpgradeAndThenShutsOutTheFormerBuildUntilAReset() throws Exception {
         try (ProcessFleet fleet = new ProcessFleet(directory, 2, "link.threads = 1")) {
             // The first seed, which would found the cluster.
-            NodeProcess former = fleet.node("n1").install(FORMER);
+            NodeProcess former = fleet.node("n1").install(SECOND);
             NodeProcess core = fleet.startAll().node("n2");
             NodeProcess edge = edge("edge", core).start();
             try {
@@ -156,7 +158,7 @@ class RollingUpgradeTest {
                 edge.end();
             }
 
-            restart(former, FORMER);
+            restart(former, SECOND);
             assertThatItIsRefused(former, core);
             former.kill();
             core.kill();
@@ -170,6 +172,7 @@ class RollingUpgradeTest {
     }
 
     @Test
+    @Tag("extended")
     void signedFilesReachTheFormerBuildButARevocationFailsUntilItIsUpgraded() throws Exception {
         String ca = directory.resolve("ca").toString();
         assertThat(run(RecordedConsole.piped(), "ca", "init", "--directory", ca))
@@ -185,7 +188,7 @@ class RollingUpgradeTest {
                 security.trusted = "%1$s/ca.pem"
                 """.formatted(ca);
         try (ProcessFleet fleet = new ProcessFleet(directory, 2, settings)) {
-            NodeProcess former = fleet.node("n1").install(FORMER);
+            NodeProcess former = fleet.node("n1").install(SECOND);
             Path file = fleet.randomFile("signed", 100_000);
             fleet.startAll().node("n2").send(file);
             ProcessFleet.awaitFile(former, file);
@@ -223,7 +226,7 @@ class RollingUpgradeTest {
         // Unlike other tests, with the default threshold for moving to a better parent.
         try (ProcessFleet fleet =
                 new ProcessFleet(directory, 6, "tree.fan-out = 2, tree.attach.improve-minimum = 2ms")) {
-            List.of("n2", "n3", "n6").forEach(name -> fleet.node(name).install(FORMER));
+            List.of("n2", "n3", "n6").forEach(name -> fleet.node(name).install(SECOND));
             List<NodeProcess> nodes = fleet.startAll().all();
             await("the tree has settled")
                     .atMost(Duration.ofMinutes(5))
