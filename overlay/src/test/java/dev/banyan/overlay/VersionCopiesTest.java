@@ -13,10 +13,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Files that are used without a build contain copies of the POM's version. {@code -Dbanyan.docs.update=true} rewrites them. */
 class VersionCopiesTest {
     /** The lookbehind excludes the two commands of the upgrade guide that name the previous release. */
-    private static final Pattern COPY = Pattern.compile(
-            "(?m)(?<!cp -p /opt/|--force-confold \\./)"
- + "(image\\.tag=|banyan(?:-chart|-image)?[-_:]|^version: |^appVersion: \"|^ARG VERSION=|banyan-[a-z-]+</artifactId>\\s*<version>)"
-                    + "\\d+\\.\\d+\\.\\d+(?:[-~]SNAPSHOT)?");
+    private static final Pattern COPY = Pattern.compile("(?m)(?<!cp -p /opt/|--force-confold \\./)"
+            + "(image\\.tag=|banyan(?:-chart|-image)?[-_:]|^version: |^appVersion: \"|^ARG VERSION=|banyan-[a-z-]+</artifactId>\\s*<version>)"
+            + "\\d+\\.\\d+\\.\\d+(?:[-~]SNAPSHOT)?");
+
     private static final Path UPGRADE = Manual.DOCS.resolve("guides/upgrade.md");
 
     @ParameterizedTest
@@ -48,6 +48,9 @@ class VersionCopiesTest {
 
     private static void verifyCopies(Path file) throws IOException {
         GeneratedPage.verifyFile(
-                file, COPY.matcher(Manual.read(file)).replaceAll(copy -> copy.group(1) + (copy.group(1).equals("banyan_") ? BuildVersion.debian() : BuildVersion.get())));
+                file,
+                COPY.matcher(Manual.read(file))
+                        .replaceAll(copy -> copy.group(1)
+                                + (copy.group(1).equals("banyan_") ? BuildVersion.debian() : BuildVersion.get())));
     }
 }

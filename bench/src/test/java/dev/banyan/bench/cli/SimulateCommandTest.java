@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("long")
 class SimulateCommandTest {
     private static final String[] SMALL = {
         "simulate", "--protocol", "nice", "--members", "40", "--seed", "3", "--duration", "60s", "--json"
@@ -34,6 +35,7 @@ class SimulateCommandTest {
     }
 
     @Test
+    @Tag("smoke")
     void printsExactlyItsFigures() throws Exception {
         JsonNode json = new ObjectMapper().readTree(run(SMALL).out());
         assertThat(json.fieldNames())
@@ -173,7 +175,6 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("long")
     void afterTheChurnThoseWhoStayedAreWhole() throws Exception {
         JsonNode json = figures("--scenario", "churn", "--members", "90", "--heartbeat", "1s");
 
@@ -213,7 +214,6 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("long")
     void allOfAJoinStormGetIn() throws Exception {
         JsonNode json = figures("--scenario", "join-storm", "--members", "200");
         assertThat(json.get("joined").intValue()).isEqualTo(200);
@@ -432,6 +432,7 @@ class SimulateCommandTest {
         "--sweep, 9..8, is not a range such as 8..2048",
         "--protocol, magic, expected one of"
     })
+    @Tag("smoke")
     void aWrongValueIsWrongUsageAndSaysWhatWouldBeRight(String option, String value, String says) {
         assertWrongUsage(says, option, value);
     }

@@ -3,6 +3,7 @@ package dev.banyan.bench.live;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SequenceCheckTest {
@@ -65,6 +66,7 @@ class SequenceCheckTest {
     }
 
     @Test
+    @Tag("long")
     void goesOnAfterALeap() {
         receive(5, 1L << 30);
         for (long number = (1L << 30) + 1; number < (1L << 30) + 1000; number++) {

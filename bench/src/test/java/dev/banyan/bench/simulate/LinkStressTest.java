@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks the generated graph by what plain NICE forwarding does to its links, and the tree beside it. */
-@Tag("long")
+@Tag("extended")
 class LinkStressTest {
     private static final int ROUTERS = 10_000;
 

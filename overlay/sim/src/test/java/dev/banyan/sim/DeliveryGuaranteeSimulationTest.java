@@ -19,6 +19,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -58,6 +59,7 @@ class DeliveryGuaranteeSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void aReadySubscriptionGetsEveryLaterMessageOrAGapOrAnInterruption(long seed) {
         start(seed);
         for (int step = 0; step < 24; step++) {

@@ -147,6 +147,7 @@ class EdgeSimulationTest {
     /** One core node is the only seed. It starts at any time, and every fourth edge node only dials out. */
     @ParameterizedTest
     @MethodSource("manySeeds")
+    @Tag("long")
     void allEdgeNodesJoinAlthoughMessagesAreLostAndTheSeedStartsLate(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         double loss = random.nextDouble(0.4);

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -59,6 +60,7 @@ class ExchangeSimulationTest {
     /** By turns the one that has given up its place dies, its old parent, its new one, or the one that wants the place. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void oneTreeSpansTheLivingWhenAnybodyDiesAmidAnExchange(long seed) {
         SimGroup group = joining(seed);
         Simulation simulation = group.simulation();

@@ -15,10 +15,12 @@ import java.util.SortedSet;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Files in particular states at their receivers: there already, in part there, of no size, on bad disks. */
+@Tag("long")
 class FileScenarioTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int CHUNK = 64 * 1024;
@@ -261,6 +263,7 @@ class FileScenarioTest {
     /** What all lack leaves the source about once, whether its receivers have the rest from an earlier version or not. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("smoke")
     void ofANewVersionOnlyTheDifferenceIsSent(long seed) {
         SimGroup group = grown(seed);
         BitSet unchanged = allOfTheFile();

@@ -23,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Transfers whose plans are distributed as routes. {@code -Dbanyan.members=10000} sets the size of the largest group. */
+@Tag("long")
 class LargePlanSimulationTest {
     private static final long FILE = 4 << 20;
 
@@ -31,7 +32,6 @@ class LargePlanSimulationTest {
     }
 
     @Test
-    @Tag("long")
     void aLargeGroupGetsOneCopyPerZoneSmallPlansAndSummedProgress(TestReporter reporter) {
         int members = Integer.getInteger("banyan.members", 600);
         SitedGroup sited = new SitedGroup(1, 3, 3, members).formed();
@@ -105,7 +105,6 @@ class LargePlanSimulationTest {
                 .hasSize(selected.size() + 1);
     }
 
-    @Tag("long")
     @ParameterizedTest
     @MethodSource("seeds")
     void allSurvivorsFinishWhenATwentiethCrashesMidway(long seed) {

@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Members that start together on a machine that is too small for them must not add to the load. */
+@Tag("long")
 class OverloadSimulationTest {
     private static final long MILLI = 1_000_000L;
     private static final int MEMBERS = 60;
@@ -41,6 +43,7 @@ class OverloadSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("smoke")
     void starvedMembersFormATreeAndKeepIt(long seed) {
         SimGroupSettings settings = SimGroups.settings(4);
         SimGroup group = new SimGroup(

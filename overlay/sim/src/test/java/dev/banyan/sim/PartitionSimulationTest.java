@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -27,6 +28,7 @@ class PartitionSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void afterAPartitionOfThirtySecondsThereIsOneRootAndEverybodyGetsTheFile(long seed) {
         SimGroup group = SimGroups.withNice(seed, 4);
         Simulation simulation = group.simulation();

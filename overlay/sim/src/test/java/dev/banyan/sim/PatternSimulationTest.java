@@ -18,6 +18,7 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -188,6 +189,7 @@ class PatternSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void everySubscriberGetsAllOrAGapAndEveryPublisherTrueReceiptsWhateverHappens(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         SimGroup group = SimGroups.withLittleMemory(seed, 1 + random.nextInt(4), seed % 5 == 0);

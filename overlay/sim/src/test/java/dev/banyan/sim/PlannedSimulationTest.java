@@ -3,10 +3,12 @@ package dev.banyan.sim;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whole groups whose trees are planned by their oldest member. */
+@Tag("long")
 class PlannedSimulationTest {
 
     static LongStream seeds() {

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -134,6 +135,7 @@ class StateSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void allKnowTheLatestOfAllAfterCrashesRestartsFreezesAndAPartition(long seed) {
         int members = Integer.getInteger("banyan.storm.members", 40);
         SimGroup group = grown(seed, members);

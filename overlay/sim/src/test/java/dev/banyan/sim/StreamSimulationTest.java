@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -118,6 +119,7 @@ class StreamSimulationTest {
     /** Most of the groups are small and have little memory, so that many seeds can be tried and little is enough for trouble. */
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void everySubscriberGetsAllOrAGapAndEveryPublisherTrueReceiptsWhateverHappens(long seed) {
         boolean large = seed % 20 == 0;
         SplittableRandom random = new SplittableRandom(seed);

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -93,6 +94,7 @@ class TakersSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void theyGetItWhoeverDiesOnTheWay(long seed) {
         SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 1 + (int) (seed % 4)), MEMBERS, UPLINK);
         Simulation simulation = group.simulation();

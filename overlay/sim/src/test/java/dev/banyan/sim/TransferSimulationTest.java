@@ -15,11 +15,13 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files through a tree of NICE's candidates, while nodes crash, freeze, join, and links flap. */
+@Tag("long")
 class TransferSimulationTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int CHUNK = 64 * 1024;
@@ -81,6 +83,7 @@ class TransferSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("smoke")
     void everyMemberGetsEveryChunkAndTheSourceKnows(long seed) {
         SimGroup group = grown(seed, 4);
         TransferId id = group.send(0, FILE, CHUNK, 1);

@@ -182,6 +182,7 @@ class BanyanAutoConfigurationTest {
     }
 
     @Test
+    @Tag("long")
     void drainsADurableSubscriptionBeanBeforeItIsDestroyed(@TempDir Path state) {
         List<String> handled = new CopyOnWriteArrayList<>();
         String[] properties = {"banyan.state-directory=" + state, "banyan.topic.durable[0]=orders.>"};

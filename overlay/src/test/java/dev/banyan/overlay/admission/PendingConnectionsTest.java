@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +67,7 @@ class PendingConnectionsTest {
     /** Each handshake of the flood stalls, and each of the peer takes as long as that many arrivals. */
     @ParameterizedTest
     @CsvSource({"50, 0.99", "128, 0.2", "256, 0.04", "640, 0.005"})
+    @Tag("long")
     void aPeerThatSharesItsAddressWithAFloodCompletesAShareOfItsHandshakes(int arrivals, double share) {
         int total = 10_000;
         PendingConnections<Integer> port = new PendingConnections<>(

@@ -12,9 +12,11 @@ import java.util.Arrays;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A receiver whose directory has an earlier version of the file. */
+@Tag("long")
 class PreviousVersionTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 6 * 1024 * 1024 + 7;
@@ -55,6 +57,7 @@ class PreviousVersionTest extends TransferNodes {
     }
 
     @Test
+    @Tag("smoke")
     void whatWasInsertedIsFetchedAndNothingBehindIt() throws Exception {
         TransferNode member = nodeThatHas("member", replaced(100, 10, 0));
         member.receive(source.send(original, CHUNK_BYTES), source);

@@ -24,9 +24,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class TransferFileTest {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 300 * CHUNK_BYTES + 3;

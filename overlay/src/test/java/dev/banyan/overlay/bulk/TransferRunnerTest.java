@@ -26,10 +26,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class TransferRunnerTest extends TransferNodes {
     private static final int CHUNK_BYTES = 16 * 1024;
     private static final int FILE_BYTES = 5 * 1024 * 1024 + 7;
@@ -40,6 +42,7 @@ class TransferRunnerTest extends TransferNodes {
     }
 
     @Test
+    @Tag("smoke")
     void aFileReachesTwoLeavesThroughARelay() throws Exception {
         Path original = file(FILE_BYTES);
         TransferNode source = node("source");

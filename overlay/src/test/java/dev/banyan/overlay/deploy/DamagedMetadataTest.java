@@ -25,10 +25,12 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Damage to the metadata of a name with two versions, of which the second is current. */
+@Tag("long")
 class DamagedMetadataTest {
     private static final long SENT_MILLIS = 1_700_000_000_000L;
 
@@ -95,6 +97,7 @@ class DamagedMetadataTest {
     }
 
     @Test
+    @Tag("smoke")
     void damageToTheCurrentVersionKeepsTheOthersForARollback() throws IOException {
         Files.write(about(), new byte[0]);
 

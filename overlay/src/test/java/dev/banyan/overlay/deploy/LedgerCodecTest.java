@@ -33,6 +33,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.zip.DeflaterInputStream;
 import java.util.zip.InflaterInputStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -171,6 +172,7 @@ class LedgerCodecTest {
     }
 
     @Test
+    @Tag("long")
     void aLargeFleetKeepsItsWaveItsCountItsOfflineNamesAndItsHistory() {
         Ledger ledger = entry(20, 10_000).ledger();
         Ledger read = LedgerCodec.decode(LedgerCodec.encode(entry(ledger))).ledger();
@@ -192,6 +194,7 @@ class LedgerCodecTest {
     }
 
     @Test
+    @Tag("long")
     void damagedFieldsAreDecodedOrRejectedButCauseNoOtherFailure() throws IOException {
         FieldReader outer = new FieldReader(LedgerCodec.encode(extended()));
         String format = outer.text();

@@ -98,6 +98,7 @@ class HooksTest {
     }
 
     @Test
+    @Tag("long")
     void theRecordsOfDeletedFilesAreRemovedWhileTheNodeRuns() throws Exception {
         begin(SOON, "test $BANYAN_NAME = kept || rm \"$BANYAN_PATH\"");
         result(arrives("consumed", "a"));
@@ -312,6 +313,7 @@ class HooksTest {
     }
 
     @Test
+    @Tag("long")
     void hooksThatHangDelayNoOtherDeploymentAndEndWhenTheyAreCancelled() throws Exception {
         begin(SOON.multipliedBy(2), "trap '' TERM; env -i sleep 600 & echo $! >$BANYAN_PATH.pid; wait");
         Map<Invocation, CompletableFuture<HookRun>> runs = new HashMap<>();

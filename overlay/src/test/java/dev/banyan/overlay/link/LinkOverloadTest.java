@@ -27,11 +27,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 
 /** Links when handshake slots or file descriptors are exhausted. */
+@Tag("long")
 class LinkOverloadTest {
     private static final LinkKind TREE = new LinkKind.Tree(17);
     private static final int SLOTS = 4;

@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @ExtendWith(LeakWatch.class)
+@Tag("long")
 class LinkServiceTest {
     private static final LinkKind TREE = new LinkKind.Tree(17);
     private static final LinkKind BULK = new LinkKind.Bulk("t1");
@@ -48,6 +49,7 @@ class LinkServiceTest {
     @Tag("older-netty")
     @ParameterizedTest
     @ValueSource(strings = {"transport = nio", "transport = auto"})
+    @Tag("smoke")
     void carriesFramesBothWaysAfterTheHandshake(String settings) {
         try (Node a = new Node("a", settings);
                 Node b = new Node("b", settings)) {
@@ -278,6 +280,7 @@ class LinkServiceTest {
     }
 
     @Test
+    @Tag("smoke")
     void refusesAnotherClusterAndTheWrongNode() {
         try (Node a = new Node("a", "");
                 Node b = new Node("b", "");

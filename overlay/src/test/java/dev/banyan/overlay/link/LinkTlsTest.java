@@ -32,6 +32,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @ExtendWith(LeakWatch.class)
+@Tag("long")
 class LinkTlsTest {
     private static final LinkKind TREE = new LinkKind.Tree(17);
 
@@ -52,6 +53,7 @@ class LinkTlsTest {
     @Tag("older-netty")
     @ParameterizedTest
     @CsvSource({"jdk, jdk", "openssl, openssl", "jdk, openssl"})
+    @Tag("smoke")
     void carriesFramesOfAnySizeAndAFarewell(String one, String other) throws Exception {
         byte[] large = new byte[500_000];
         new Random(1).nextBytes(large);
@@ -183,6 +185,7 @@ class LinkTlsTest {
 
     @ParameterizedTest
     @CsvSource({"jdk", "openssl"})
+    @Tag("smoke")
     void aCertificateOfAnotherAuthorityIsRefusedAtBothEnds(String library) throws Exception {
         TestAuthority others = new TestAuthority(directory, "others");
         try (Node a = new Node("a", "", authority.tls("a", library));

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
  * well, which an application may bring.
  */
 @Tag("older-netty")
+@Tag("long")
 class NettyReferencesTest {
     private static final String NETTY = "io/netty/";
 

@@ -73,6 +73,7 @@ class LiveCodecTest {
     }
 
     @Test
+    @Tag("long")
     void listsOfIndependentChangesAreCutIntoSeveralFrames() throws LiveFormatException {
         List<HeldRange> held = numbers(i -> new HeldRange(i, new StreamPosition(i, i), i));
         List<HeldRange> heldBack = new ArrayList<>();

@@ -46,6 +46,7 @@ import org.apache.pekko.serialization.Serializers;
 import org.apache.pekko.testkit.javadsl.TestKit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -204,6 +205,7 @@ class ControlMessagesTest {
 
     /** Artery drops what cannot be read; an error that is no exception would end the ActorSystem. */
     @Test
+    @Tag("long")
     void damagedMailIsReadOrRefused() {
         List<Object> mail = mail();
         int[] refused = new int[mail.size()];

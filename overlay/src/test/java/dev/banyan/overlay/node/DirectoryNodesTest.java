@@ -64,7 +64,6 @@ class DirectoryNodesTest {
     }
 
     @Test
-    @Tag("smoke")
     void aDirectoryReachesAllMembersAndItsNextVersionTakesItsPlace() throws Exception {
         Nodes.Party party = party("versions").receiveEverywhere();
         List<ReceivedFile> received = new CopyOnWriteArrayList<>();

@@ -76,7 +76,6 @@ class HookNodesTest {
     }
 
     @Test
-    @Tag("smoke")
     void theSenderHearsWhereTheHookHasWorked() throws Exception {
         Nodes.Party party = nodes.party("deploy").receiveEverywhere();
         Path file = Files.writeString(

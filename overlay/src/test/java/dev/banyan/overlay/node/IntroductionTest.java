@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** How a node that comes to a group learns of its members. */
+@Tag("long")
 class IntroductionTest {
     private static final String LISTING = "banyan.pekko.cluster.typed.receptionist.distributed-data.";
 

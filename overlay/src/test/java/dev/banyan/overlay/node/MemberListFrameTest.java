@@ -16,10 +16,12 @@ import org.apache.pekko.cluster.ddata.ORMultiMap;
 import org.apache.pekko.cluster.ddata.SelfUniqueAddress;
 import org.apache.pekko.cluster.typed.internal.receptionist.ClusterReceptionist;
 import org.apache.pekko.serialization.SerializationExtension;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Pekko gossips the members of a group in one message, and drops a message that is larger than a frame. */
+@Tag("long")
 class MemberListFrameTest {
     /** As overlay/docs/internals/architecture.md says. */
     private static final int MEMBERS_MAX = 10_000;

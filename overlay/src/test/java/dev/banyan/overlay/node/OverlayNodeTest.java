@@ -158,7 +158,6 @@ class OverlayNodeTest {
     }
 
     @Test
-    @Tag("smoke")
     void aFileReachesEveryMember() throws Exception {
         Nodes.Party party = nodes.party("everyone", "a", "b", "c", "d").receiveEverywhere();
         Path file = nodes.file("everyone.bin", 3_000_000);

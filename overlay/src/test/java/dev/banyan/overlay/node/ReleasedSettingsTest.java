@@ -15,6 +15,7 @@ import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -47,6 +48,7 @@ class ReleasedSettingsTest {
 
     /** The latest build's file includes the earlier ones. Only a setting that is read can reject a value. */
     @Test
+    @Tag("long")
     void everyConstantIsStillRead() {
         Config released = defaultsOf(LATEST).config().withOnlyPath("banyan");
         List<String> constants = released.withoutPath("banyan.pekko").entrySet().stream()

@@ -132,7 +132,6 @@ class SharedStateTest {
     }
 
     @Test
-    @Tag("smoke")
     void allKnowWhatOneWritesAndAnswerWhatOneAsks(TestReporter reporter) throws Exception {
         List<String> names =
                 IntStream.range(0, Math.max(4, MEASURED)).mapToObj(i -> "n" + i).toList();

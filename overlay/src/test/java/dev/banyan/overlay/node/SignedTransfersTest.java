@@ -139,7 +139,6 @@ class SignedTransfersTest {
     }
 
     @Test
-    @Tag("smoke")
     void chunksThatMatchTheirForgedDigestsAreRejected() throws Exception {
         relay.substitute(new byte[100_000]);
 

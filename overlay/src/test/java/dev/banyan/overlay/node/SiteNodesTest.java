@@ -81,7 +81,6 @@ class SiteNodesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a1", "b2"})
-    @Tag("smoke")
     void aFileCrossesOnceWhicheverSiteHasTheRoot(String source) throws Exception {
         assertThat(sendAndCountCrossings(source, nodes.file("from-" + source, SIZE)))
                 .isBetween((long) SIZE, (long) (1.15 * SIZE));

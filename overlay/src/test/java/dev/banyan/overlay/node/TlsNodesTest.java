@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that prove who they are. */
+@Tag("long")
 class TlsNodesTest {
     @TempDir
     Path directory;
@@ -68,7 +69,6 @@ class TlsNodesTest {
     }
 
     @Test
-    @Tag("long")
     void filesAndTopicsPassRelaysAsWithoutTls() throws Exception {
         TestAuthority authority = new TestAuthority(directory, "ours");
         try (Nodes nodes = new Nodes(directory)) {
@@ -107,7 +107,6 @@ class TlsNodesTest {
 
     /** First all trust both authorities, then each shows a certificate of the new one, then nobody trusts the old one any more. */
     @Test
-    @Tag("long")
     void aClusterGoesOverToAnotherAuthorityUnderLoadAndLosesNothing() throws Exception {
         TestAuthority old = new TestAuthority(Files.createDirectory(directory.resolve("old")), "old");
         TestAuthority next = new TestAuthority(Files.createDirectory(directory.resolve("next")), "next");
@@ -173,7 +172,6 @@ class TlsNodesTest {
     }
 
     @Test
-    @Tag("long")
     void aNodeThatHasNoCertificatesLearnsThatItsClusterHasThem() throws Exception {
         TestAuthority authority = new TestAuthority(directory, "ours");
         try (Nodes nodes = new Nodes(directory)) {

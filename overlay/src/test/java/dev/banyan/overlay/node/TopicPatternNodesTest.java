@@ -90,7 +90,6 @@ class TopicPatternNodesTest {
     }
 
     @Test
-    @Tag("smoke")
     void matchingTopicsArriveFromTheirFirstMessageAndEachMemberCountsOnce() {
         List<String> one = heard("leaf", "prices.*");
         List<String> rest = heard("leaf", "prices.>");

@@ -25,6 +25,7 @@ import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -82,6 +83,7 @@ class TransferTraceTest {
     }
 
     @Test
+    @Tag("long")
     void isOneForAllMembersAndGoesOnFromEachToThoseItTells() throws Exception {
         Nodes.Party party = nodes.party("all").receiveEverywhere();
         List<String> chain = party.chain();

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,6 +27,7 @@ class RecordFilesTest {
     /** A record with a damaged proof has the right stamp, so it would never be fetched again, and peers would distrust its author. */
     @ParameterizedTest
     @ValueSource(ints = {60, 61, 62})
+    @Tag("long")
     void aDamagedRecordIsNotLoaded(int proofBytes, @TempDir Path state) throws IOException {
         RecordFiles files = RecordFiles.in(state);
         DurableRecord record = signed(proofBytes);

@@ -17,6 +17,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class PemFileTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ed25519", "ecp256", "ecp384", "rsa2048"})
+    @Tag("long")
     void aNodeMayHaveAnyUsualKey(Algorithm algorithm) throws Exception {
         assertNodeStarts(authority.issueFor(algorithm, "a"));
     }
@@ -71,6 +73,7 @@ class PemFileTest {
     }
 
     @Test
+    @Tag("long")
     void theOlderFormsOfKeysAreRead() throws Exception {
         KeyPairGenerator curves = KeyPairGenerator.getInstance("EC");
         curves.initialize(new ECGenParameterSpec("secp256r1"));

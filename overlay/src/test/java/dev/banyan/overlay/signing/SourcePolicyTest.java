@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +93,7 @@ class SourcePolicyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"empty", "zeros", "later", "not UTF-8"})
+    @Tag("long")
     void aDamagedPositionDoesNotBlockItsName(String damage) throws Exception {
         NodeTls build = authority.tls("build", "jdk");
         receive(build, 5, 2);

@@ -22,6 +22,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Subscriptions with a listener. The test is the event loop: bytes move when it says so. */
@@ -80,6 +81,7 @@ class ListenerSubscriptionTest {
     }
 
     @Test
+    @Tag("long")
     void aListenerThatBlocksHoldsUpOnlyWhatItsBufferDoesNotTake() throws InterruptedException {
         Topic<byte[]> topic = topic(TopicCodec.bytes(), "banyan.topic.subscriber-buffer = 8 KiB");
         CountDownLatch goOn = new CountDownLatch(1);

@@ -303,6 +303,7 @@ class TopicStreamsTest {
     }
 
     @Test
+    @Tag("long")
     void aSubscriptionWithoutDemandTakesItsBufferAndNoMore() {
         Topic<byte[]> topic = topic(TopicCodec.bytes(), "banyan.topic.subscriber-buffer = 8 KiB");
         SinkQueueWithCancel<Delivery<byte[]>> queue =
@@ -328,6 +329,7 @@ class TopicStreamsTest {
     }
 
     @Test
+    @Tag("long")
     void aSubscriptionTakesMoreSeldomWhileItReadsFastButBeforeItLooksStuck() {
         Topic<byte[]> topic = topic(TopicCodec.bytes(), "banyan.live.slow-progress = 64 KiB");
         SinkQueueWithCancel<Delivery<byte[]>> queue =
@@ -348,6 +350,7 @@ class TopicStreamsTest {
     }
 
     @Test
+    @Tag("long")
     void aMessageMayBeLongerThanTheBuffer() {
         Topic<byte[]> topic = topic(TopicCodec.bytes(), "banyan.topic.subscriber-buffer = 4 KiB");
         CompletionStage<Delivery<byte[]>> received = topic.subscribe().runWith(Sink.head(), system);

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -271,6 +272,7 @@ class StreamMergerTest {
     }
 
     @Test
+    @Tag("long")
     void tooManyPublishersDuringAFullDiskAreAnInterruption() throws Exception {
         rig.connections.get("a").script("PRAGMA max_page_count = 1");
         rig.write(
@@ -380,6 +382,7 @@ class StreamMergerTest {
     }
 
     @Test
+    @Tag("long")
     void closedPublishersTakeABitEachAndARefilledStoreDoesNotRepeatThem() throws Exception {
         int count = 2048;
         subscribe(ALL);
@@ -407,6 +410,7 @@ class StreamMergerTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void deliversWhatAnyStoreHasOnceAndInOrder(long seed) {
         Random random = new Random(seed);
         long[] published = new long[4];

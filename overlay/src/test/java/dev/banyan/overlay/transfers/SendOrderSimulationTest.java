@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Sends of one name on a chain of members whose clocks are hours apart and jump. Messages and commits interleave at random. The parameter says
  * whether each link drops the clock reading from the header, as a relay of build 00ab4d57 does.
  */
+@Tag("long")
 class SendOrderSimulationTest {
     private static final int MEMBERS = 4;
     private static final int SEEDS = 200;
@@ -41,6 +43,7 @@ class SendOrderSimulationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    @Tag("smoke")
     void simultaneousSendsLeaveOneVersion(boolean oldRelays) {
         forEachSeed(oldRelays, chain -> {
             List<TransferHeader> sent = List.of(chain.send(0), chain.send(1), chain.send(MEMBERS - 1));

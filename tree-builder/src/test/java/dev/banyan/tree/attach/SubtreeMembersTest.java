@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SubtreeMembersTest {
@@ -252,6 +253,7 @@ class SubtreeMembersTest {
 
     /** The reports of a large subtree take many messages, and members move before the last one has been sent. */
     @Test
+    @Tag("long")
     void theParentMissesNobodyIfMembersMoveWhileReportsAreQueued() {
         for (long seed = 0; seed < 500; seed++) {
             QueuedReports reports = new QueuedReports(seed);

@@ -7,6 +7,7 @@ import dev.banyan.tree.latency.Topology;
 import java.util.Arrays;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -112,6 +113,7 @@ class CompactTreeTest {
     }
 
     @Test
+    @Tag("long")
     void plansThousandsAlwaysTheSameAndAsksForNoMoreDelaysThanItSays() {
         int nodes = 3000;
         int log = 12;

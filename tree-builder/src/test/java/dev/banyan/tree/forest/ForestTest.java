@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ class ForestTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6})
+    @Tag("long")
     void keepsWhatItCanWhenATenthLeaves(long seed) {
         Topology cities = Topology.cities(242, seed);
         Forest before = Forest.plan(cities::oneWayNanos, ForestRoster.uniform(242, 0, 8), SETTINGS);
@@ -67,6 +69,7 @@ class ForestTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10})
+    @Tag("long")
     void holdsThroughManyChangesOfAGroupWithUnlikeMembers(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         Topology cities = Topology.cities(200, seed);

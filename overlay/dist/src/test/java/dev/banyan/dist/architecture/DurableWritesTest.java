@@ -9,9 +9,11 @@ import java.io.FileOutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The library and the server write state through {@link AtomicFile}. Every exception is listed with its reason. */
+@Tag("long")
 class DurableWritesTest {
     @Test
     void onlyAtomicFileRenamesState() {

@@ -9,11 +9,13 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import dev.banyan.overlay.Repository;
 import java.net.URI;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each module has one root package, and depends only on the modules below it. */
+@Tag("long")
 class ModulesTest {
     private static final JavaClasses PRODUCT = Product.classes();
 

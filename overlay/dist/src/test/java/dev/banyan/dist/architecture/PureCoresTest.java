@@ -49,6 +49,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The cores do the same with the same input on every machine and in every run: no clock, no chance of their own, no
  * collection whose order differs from JVM to JVM, no thread; and they need nothing but the JDK.
  */
+@Tag("long")
 class PureCoresTest {
     private static final String[] CORE_PACKAGES = {
         "dev.banyan.tree.protocol",

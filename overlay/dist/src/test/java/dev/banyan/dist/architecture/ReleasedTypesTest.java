@@ -1,9 +1,12 @@
 package dev.banyan.dist.architecture;
 
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMember;
 import com.tngtech.archunit.core.domain.JavaMethod;
 import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
+import com.tngtech.archunit.core.importer.ImportOption;
 import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.Recording;
 import java.io.IOException;
@@ -15,10 +18,16 @@ import org.junit.jupiter.api.Test;
 
 /** A new record component or case is binary compatible, but breaks patterns and exhaustive switches in applications. */
 class ReleasedTypesTest {
+    /** Only the top-level package, because importing the whole product takes several seconds. */
+    private static final JavaClasses API = new ClassFileImporter()
+            .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
+            .withImportOption(location -> !location.contains("-tests.jar"))
+            .withImportOption(location -> location.asURI().toString().matches(".*/dev/banyan/overlay/[^/]*"))
+            .importPackages("dev.banyan.overlay");
+
     @Test
     void releasedRecordsEnumsAndSealedTypesKeepTheirComponentsAndCases() throws IOException {
-        List<String> shapes = Product.classes().stream()
-                .filter(type -> type.getPackageName().equals("dev.banyan.overlay"))
+        List<String> shapes = API.stream()
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                 // Concrete classes have no cases, and some need optional libraries to load.
                 .filter(type -> type.isEnum()
@@ -35,8 +44,7 @@ class ReleasedTypesTest {
     /** A quick subset of what japicmp checks; it needs no build of the release. */
     @Test
     void releasedMembersRemainAndInterfacesGainNoAbstractMethod() throws IOException {
-        List<String> signatures = Product.classes().stream()
-                .filter(type -> type.getPackageName().equals("dev.banyan.overlay"))
+        List<String> signatures = API.stream()
                 .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
                 .flatMap(ReleasedTypesTest::signatures)
                 .map(signature -> signature.replaceAll("\\b([a-z]\\w*\\.)+(?=[A-Z])", ""))

@@ -8,9 +8,11 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import java.lang.reflect.RecordComponent;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A new kind of transfer must be one new type, for which the compiler lists the places that need a decision. */
+@Tag("long")
 class TransferKindRulesTest {
     private static final JavaClasses PRODUCT = Product.classes();
     private static final String BULK = "dev\\.banyan\\.overlay\\.bulk\\.";

@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -123,6 +124,7 @@ class MainTest {
     }
 
     @Test
+    @Tag("long")
     void aReaderThatHasEnoughIsNoFault() throws Exception {
         // The pipe is closed long before the JVM has started.
         Process help = process("--help").start();
@@ -134,6 +136,7 @@ class MainTest {
 
     @Test
     @EnabledOnOs(OS.LINUX)
+    @Tag("long")
     void aFullDiskIsAFault() throws Exception {
         Process help = process("--help").redirectOutput(new File("/dev/full")).start();
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Model.PositionalParamSpec;
 
 /** Runs the output of {@code banyan completion} in bash. */
+@Tag("long")
 class ShellCompletionTest {
     /** Prints the candidates for the word after each input line. compopt works only in an interactive completion. */
     private static final String DRIVER = """
@@ -34,6 +36,7 @@ class ShellCompletionTest {
             """;
 
     @Test
+    @Tag("smoke")
     void everyOptionAndParameterOffersItsOwnCandidates(@TempDir Path directory) throws Exception {
         RecordedConsole recorded = RecordedConsole.piped();
         CommandLine banyan = Main.commandLine(recorded.console(), new Main());

@@ -5,8 +5,6 @@ import static dev.banyan.dist.lab.KubernetesCluster.REGISTRY;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.banyan.dist.processes.Release;
 import dev.banyan.overlay.status.BuildVersion;
 import java.io.IOException;
@@ -24,6 +22,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.extension.AfterTestExecutionCallback;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The life of an installation on three real kubelets. Each test continues from the state that the previous one has left. */
 @Tag("kubernetes")
@@ -249,8 +249,9 @@ class KubernetesTest {
 
     /** Each release has its own tag, because the kubelets cache images. */
     private static void installRelease(Release release) throws IOException {
-        cluster.share("git archive --prefix %1$s/ %1$s conf/kubernetes/chart | tar x -C \"$SHARE\"; cp -rL '%2$s' \"$SHARE/%1$s\""
-                .formatted(release.commit, release.lib()));
+        cluster.share(
+                "git archive --prefix %1$s/ %1$s conf/kubernetes/chart | tar x -C \"$SHARE\"; cp -rL '%2$s' \"$SHARE/%1$s\""
+                        .formatted(release.commit, release.lib()));
         control.run("""
                 podman build --network host --pull=never -t %1$s/banyan:%3$s -f - /share/%3$s <<END && podman push -q %1$s/banyan:%3$s
                 FROM %1$s/banyan:%2$s
@@ -258,8 +259,9 @@ class KubernetesTest {
                 COPY lib /opt/banyan-%2$s/lib
                 END
                 """.formatted(REGISTRY, BuildVersion.get(), release.commit));
-        String install = "helm install banyan /share/%1$s/conf/kubernetes/chart -n banyan --create-namespace --set core.replicas=2,image.tag=%1$s,image.repository=%2$s/banyan"
-                .formatted(release.commit, REGISTRY);
+        String install =
+                "helm install banyan /share/%1$s/conf/kubernetes/chart -n banyan --create-namespace --set core.replicas=2,image.tag=%1$s,image.repository=%2$s/banyan"
+                        .formatted(release.commit, REGISTRY);
         if (release == Release.V0_1_0_THIRD) {
             // This chart's notes tell the operator to create the join tokens.
             control.run(install + " >notes");

@@ -2,7 +2,6 @@ package dev.banyan.dist.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import org.junit.jupiter.params.provider.EnumSource;
 import dev.banyan.dist.processes.Release;
 import dev.banyan.overlay.status.BuildVersion;
 import java.io.IOException;
@@ -15,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Installations and upgrades on new machines. Needs the packages of {@code .ci/former-build --packages}. */
 @Tag("systemd")
@@ -32,9 +31,7 @@ class SystemdInstallationTest {
     @EnumSource
     void anUpgradeFromAReleaseAsksNothing(Release release) throws IOException {
         try (Lab lab = new Lab(directory)) {
-            Files.copy(
-                    release.debianPackage(),
-                    lab.share.resolve("former.deb"));
+            Files.copy(release.debianPackage(), lab.share.resolve("former.deb"));
             Machine machine = lab.boot("first", "systemd");
             machine.run("set -e; dpkg -i /share/former.deb; " + EDIT + "; systemctl enable --now banyan");
             machine.awaitSuccess(HEALTH);
@@ -46,9 +43,7 @@ class SystemdInstallationTest {
     @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "V0_1_0_SECOND")
     void theGuidesUpgradeAndDowngradeKeepIdentitiesFilesAndDeployments(Release release) throws IOException {
         try (Lab lab = new Lab(directory)) {
-            Files.copy(
-                    release.debianPackage(),
-                    lab.share.resolve("banyan_" + release.version + "_all.deb"));
+            Files.copy(release.debianPackage(), lab.share.resolve("banyan_" + release.version + "_all.deb"));
             Machine first = lab.boot("first", "systemd");
             Machine second = lab.boot("second", "systemd");
             String install = "set -e; dpkg -i /share/*.deb; %s; systemctl enable --now banyan";
@@ -77,7 +72,9 @@ class SystemdInstallationTest {
             assertThat(second.run(deployed)).isEqualTo("1");
 
             for (Machine machine : List.of(second, first)) {
-                machine.run("set -e; cd /share; " + GuideText.block("upgrade", "--allow-downgrades").replace(Release.LATEST.version, release.version));
+                machine.run("set -e; cd /share; "
+                        + GuideText.block("upgrade", "--allow-downgrades")
+                                .replace(Release.LATEST.version, release.version));
                 machine.awaitSuccess(HEALTH);
             }
             first.awaitSuccess("banyan members | grep second");

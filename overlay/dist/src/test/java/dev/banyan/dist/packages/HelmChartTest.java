@@ -27,6 +27,7 @@ class HelmChartTest {
 
     @Test
     @Tag("kubernetes")
+    @Tag("extended")
     void anApiServerAcceptsTheChartAndItsPodsFormACluster() throws Exception {
         assumeTrue(KubernetesSandbox.isPossible());
         try (KubernetesSandbox kubernetes = new KubernetesSandbox(directory)) {

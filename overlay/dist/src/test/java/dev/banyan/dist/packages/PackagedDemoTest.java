@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every package runs the demo outside the checkout, which needs the jars of all modules. For the archive with Java, see {@link RuntimeArchiveTest}. */
 @Tag("packages")
-@Tag("long")
+@Tag("extended")
 class PackagedDemoTest {
     @TempDir
     Path directory;

@@ -80,6 +80,7 @@ class RuntimeArchiveTest {
     }
 
     @Test
+    @Tag("extended")
     void anEdgeNodeWithTlsTakesAlmostAllClassesFromTheArchiveUpToItsFirstTransfer() throws Exception {
         run(launcher, "init", "--directory", "core", "--name", "core", "--address", "127.0.80.1");
         nodes.add(process("core.log", launcher, "node", "--config", "core/node.conf"));

@@ -3,8 +3,6 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.banyan.overlay.fetch.origin.WebServer;
 import dev.banyan.overlay.security.TestAuthority;
 import dev.banyan.server.CommandProcess;
@@ -39,6 +37,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Rolling restarts of three seeds as Kubernetes performs them: each returns with a new IP address, DNS lags behind, and the next one is stopped

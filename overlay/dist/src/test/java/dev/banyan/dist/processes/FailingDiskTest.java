@@ -98,6 +98,7 @@ class FailingDiskTest {
     }
 
     @Test
+    @Tag("extended")
     void aDirectoryThatCannotBeWrittenCostsNobodyElseTheFileAndItsNodeTakesTheNextOne() throws Exception {
         mount(SIZE + ",ro");
         Path file = fleet.randomFile("refused.bin", FILE_BYTES);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Nodes that stand still for long, up to beyond the time after which the cluster downs them. Takes minutes. */
-@Tag("long")
+@Tag("extended")
 class FrozenProcessTest {
     private static final int FILE_BYTES = 100_000_000;
 
@@ -73,7 +73,6 @@ class FrozenProcessTest {
     }
 
     @Test
-    @Tag("extended")
     void aNodeThatWasDownedMeanwhileRejoinsAndFinishes() throws Exception {
         Instant begin = Instant.now();
         NodeProcess thawed = freeze("ninety.bin", Duration.ofSeconds(90));

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestReporter;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Edge nodes whose group has slowed down. The simulation tests assert the times, which a busy machine cannot promise. */
-@Tag("long")
+@Tag("extended")
 class IdleProcessTest {
     private static final Duration WINDOW = Duration.ofSeconds(2);
 

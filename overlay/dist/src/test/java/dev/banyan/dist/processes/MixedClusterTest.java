@@ -3,12 +3,11 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.FileAssertions;
 import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.server.image.TestArchive;
 import dev.banyan.overlay.patch.Builds;
 import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.server.image.TestArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +16,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -26,7 +24,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The features that {@link RollingUpgradeTest} omits, in both directions between this build and an edge node of the latest release. */
 @Tag("long")
-@EnabledIfSystemProperty(named = "banyan.former", matches = ".+", disabledReason = "needs the builds of .ci/former-build")
+@EnabledIfSystemProperty(
+        named = "banyan.former",
+        matches = ".+",
+        disabledReason = "needs the builds of .ci/former-build")
 class MixedClusterTest {
     private static final String SETTINGS = """
             link.threads = 1, security.insecure = on, deploy.from = [n1, n2], bulk.patch = always
@@ -59,7 +60,8 @@ class MixedClusterTest {
     }
 
     static Stream<Arguments> directions() {
-        return Stream.of(Arguments.of(fleet.node("n1"), fleet.node("n2")), Arguments.of(fleet.node("n2"), fleet.node("n1")));
+        return Stream.of(
+                Arguments.of(fleet.node("n1"), fleet.node("n2")), Arguments.of(fleet.node("n2"), fleet.node("n1")));
     }
 
     @ParameterizedTest
@@ -70,16 +72,22 @@ class MixedClusterTest {
         source.run("send", Files.write(file, Builds.layer(2, BYTES)));
 
         ProcessFleet.awaitFile(recipient, file);
-        recipient.awaitTransfer("a patch", file, transfer -> transfer.at("/savings/patchBytes").asLong() > 0);
+        recipient.awaitTransfer(
+                "a patch", file, transfer -> transfer.at("/savings/patchBytes").asLong() > 0);
     }
 
     @ParameterizedTest
     @MethodSource("directions")
     void aPushedImageIsReadyOnBothNodes(NodeProcess source, NodeProcess recipient) throws IOException {
         String tag = source.name + ":1";
-        source.run("image push", Files.write(directory.resolve("image.tar"), TestArchive.oci(List.of(tag), TestArchive.json(tag)).tar()));
+        source.run(
+                "image push",
+                Files.write(
+                        directory.resolve("image.tar"),
+                        TestArchive.oci(List.of(tag), TestArchive.json(tag)).tar()));
 
-        await().untilAsserted(() -> assertThat(recipient.run("image status", tag)).contains("2 ready"));
+        await().untilAsserted(
+                        () -> assertThat(recipient.run("image status", tag)).contains("2 ready"));
     }
 
     @ParameterizedTest

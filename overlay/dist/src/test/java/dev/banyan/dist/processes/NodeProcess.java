@@ -4,13 +4,12 @@ import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.nio.file.StandardOpenOption;
-import dev.banyan.server.cli.identity.TokenCluster;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.MissingNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.server.CommandProcess;
+import dev.banyan.server.cli.identity.TokenCluster;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -20,6 +19,7 @@ import java.net.http.HttpResponse;
 import java.net.http.WebSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -125,13 +125,16 @@ public final class NodeProcess {
 
     /** Runs a command of this build against the node, asserts that it succeeds, and returns its output. */
     String run(String command, Object... arguments) {
-        Object[] all = Stream.concat(Stream.of(arguments), Stream.of("--node=" + config)).toArray();
+        Object[] all = Stream.concat(Stream.of(arguments), Stream.of("--node=" + config))
+                .toArray();
         return TokenCluster.run(words(command, all)).succeeds().out().strip();
     }
 
     /** Splits the command at spaces, and appends each argument as one word. */
     static String[] words(String command, Object... arguments) {
-        return Stream.concat(Stream.of(command.split(" ", -1)), Stream.of(arguments).map(String::valueOf)).toArray(String[]::new);
+        return Stream.concat(
+                        Stream.of(command.split(" ", -1)), Stream.of(arguments).map(String::valueOf))
+                .toArray(String[]::new);
     }
 
     JsonNode get(String path) {

@@ -3,9 +3,6 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import java.util.stream.Stream;
-import org.junit.jupiter.params.provider.MethodSource;
-import org.junit.jupiter.params.ParameterizedTest;
 import dev.banyan.overlay.status.BuildVersion;
 import dev.banyan.server.CommandProcess;
 import dev.banyan.server.Main;
@@ -18,10 +15,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** Nodes of a release are upgraded to this build, one after the other. {@code -Dbanyan.former} is the output of {@code .ci/former-build}. */
 @Tag("long")
@@ -54,7 +54,8 @@ class RollingUpgradeTest {
     @ParameterizedTest
     @MethodSource("earlierReleases")
     @Tag("extended")
-    void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromAnEarlierRelease(Release release) throws Exception {
+    void filesTopicsAndReleasesContinueWithoutLossDuringAnUpgradeFromAnEarlierRelease(Release release)
+            throws Exception {
         upgradeFrom(release.classPath());
     }
 

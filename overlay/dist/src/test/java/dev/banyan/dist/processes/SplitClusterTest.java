@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of processes that splits because its parts are frozen in turn. */
-@Tag("long")
+@Tag("extended")
 class SplitClusterTest {
     /** Each side takes the other for dead, and the lone node founds a cluster of its own, before they see each other again. */
     @Test

@@ -4,24 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
-import dev.banyan.overlay.security.PemFile;
-import dev.banyan.overlay.records.Endorsements;
-import java.nio.file.StandardOpenOption;
-import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.overlay.FileAssertions;
-import dev.banyan.overlay.fetch.origin.WebServer;
-import dev.banyan.server.image.TestArchive;
-import dev.banyan.overlay.patch.Builds;
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.patch.Builds;
+import dev.banyan.overlay.records.Endorsements;
 import dev.banyan.overlay.records.RecordFiles;
+import dev.banyan.overlay.security.PemFile;
 import dev.banyan.server.CommandProcess;
 import dev.banyan.server.cli.identity.TokenCluster;
+import dev.banyan.server.image.TestArchive;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -45,7 +44,10 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 @Timeout(900)
-@EnabledIfSystemProperty(named = "banyan.former", matches = ".+", disabledReason = "needs the builds of .ci/former-build")
+@EnabledIfSystemProperty(
+        named = "banyan.former",
+        matches = ".+",
+        disabledReason = "needs the builds of .ci/former-build")
 class StoredFormatsTest {
     private static final int BYTES = 4 << 20;
 
@@ -82,8 +84,16 @@ class StoredFormatsTest {
     void thisBuildReadsEverythingThatAReleaseHasStored(Release writer) throws Exception {
         release = writer;
         String token = startCluster();
-        List<Executable> local = List.of(deployment(), pushedImage(), durableTopic(), cache(), partialDownload(),
-                mirrorResponses(), mirrorMarkers(), records(), issuerAndBackup(token));
+        List<Executable> local = List.of(
+                deployment(),
+                pushedImage(),
+                durableTopic(),
+                cache(),
+                partialDownload(),
+                mirrorResponses(),
+                mirrorMarkers(),
+                records(),
+                issuerAndBackup(token));
         List<Executable> shared = List.of(directoryVersions(), sentVersion());
         List<Executable> interrupted = List.of(pendingHook(), partialCopy(), partialPipedCopy());
 
@@ -108,7 +118,8 @@ class StoredFormatsTest {
 
     /** Returns a join token. */
     private String startCluster() throws Exception {
-        TokenCluster.run(NodeProcess.words("ca init --directory", directory.resolve("next-ca"))).succeeds();
+        TokenCluster.run(NodeProcess.words("ca init --directory", directory.resolve("next-ca")))
+                .succeeds();
         issuer = setUp("issuer", ports.get(0), "init");
         issuer.configure("""
                 control.port = %d, topic.durable = [orders]
@@ -133,7 +144,10 @@ class StoredFormatsTest {
         nodes.add(node);
         node.configure("link.port = " + port + ", link.threads = 1, bulk.patch = always");
         runReleased(command + " --name " + name + " --address 127.0.0.1:" + port + " --directory", home);
-        Files.write(state(node).resolve("identity/trusted.pem"), Files.readAllBytes(directory.resolve("next-ca/ca.pem")), StandardOpenOption.APPEND);
+        Files.write(
+                state(node).resolve("identity/trusted.pem"),
+                Files.readAllBytes(directory.resolve("next-ca/ca.pem")),
+                StandardOpenOption.APPEND);
         return node;
     }
 
@@ -169,16 +183,24 @@ class StoredFormatsTest {
         return () -> {
             issuer.run("send", Files.write(file, Builds.layer(2, BYTES)));
             ProcessFleet.awaitFile(edge, file);
-            edge.awaitTransfer("a patch", file, transfer -> transfer.at("/savings/patchBytes").asLong() > 0);
+            edge.awaitTransfer(
+                    "a patch",
+                    file,
+                    transfer -> transfer.at("/savings/patchBytes").asLong() > 0);
         };
     }
 
     private Executable pushedImage() throws IOException {
         byte[] layer = content("layer");
-        issuer.run("image push --max-failures 1", Files.write(directory.resolve("image.tar"), TestArchive.oci(List.of("shop:1"), layer).tar()));
+        issuer.run(
+                "image push --max-failures 1",
+                Files.write(
+                        directory.resolve("image.tar"),
+                        TestArchive.oci(List.of("shop:1"), layer).tar()));
         byte[] manifest = pull(imagePort, "/v2/shop/manifests/1");
         return () -> {
-            await().untilAsserted(() -> assertThat(issuer.run("image status shop:1")).contains("1 ready: issuer"));
+            await().untilAsserted(
+                            () -> assertThat(issuer.run("image status shop:1")).contains("1 ready: issuer"));
             assertThat(pull(imagePort, "/v2/shop/manifests/1")).isEqualTo(manifest);
             assertThat(pull(imagePort, "/v2/shop/blobs/" + Sha256.of(layer))).isEqualTo(layer);
         };
@@ -202,7 +224,8 @@ class StoredFormatsTest {
         Path copy = directory.resolve("download");
         origin.file("/model", content("model"), "1").file("/other", content("other"), "2");
         issuer.run("get -o", copy, origin.uri("/model"));
-        Path history = await().until(() -> find(state(issuer), "\\.history"), found -> !found.isEmpty()).get(0);
+        Path history = await().until(() -> find(state(issuer), "\\.history"), found -> !found.isEmpty())
+                .get(0);
         List<String> requests = Files.readAllLines(history);
         return () -> {
             issuer.run("store verify");
@@ -228,7 +251,8 @@ class StoredFormatsTest {
             }
         });
         Process get = startReleased("get -o", copy, origin.uri("/large"), "--node", issuer.config);
-        await().until(() -> find(output, ".*\\.part").stream().anyMatch(part -> part.toFile().length() > 0));
+        await().until(() -> find(output, ".*\\.part").stream()
+                .anyMatch(part -> part.toFile().length() > 0));
         get.destroy();
         get.waitFor();
         resumed.countDown();
@@ -250,7 +274,8 @@ class StoredFormatsTest {
         pull(registryPort, blobPath);
         pull(httpPort, "/index");
         return () -> {
-            Stream.of(blobPath, "/index").forEach(path -> origin.answer(path, exchange -> exchange.sendResponseHeaders(503, -1)));
+            Stream.of(blobPath, "/index")
+                    .forEach(path -> origin.answer(path, exchange -> exchange.sendResponseHeaders(503, -1)));
             assertThat(pull(registryPort, blobPath)).isEqualTo(blob);
             assertThat(pull(httpPort, "/index")).isEqualTo(index);
         };
@@ -261,18 +286,27 @@ class StoredFormatsTest {
         runReleased("mirror setup containerd --write", hosts, "--node", issuer.config);
         assertThat(find(hosts, "hosts.toml")).isNotEmpty();
         return () -> {
-            TokenCluster.run(NodeProcess.words("mirror setup containerd --undo", hosts)).succeeds();
+            TokenCluster.run(NodeProcess.words("mirror setup containerd --undo", hosts))
+                    .succeeds();
             assertThat(find(directory, "hosts.toml")).isEmpty();
         };
     }
 
     private Executable records() throws Exception {
         runReleased("revoke stolen --force --node", issuer.config);
-        runReleased("ca endorse --directory", directory.resolve("next-ca"), "--former", state(issuer).resolve("issuer/ca.pem"), "--node", issuer.config);
+        runReleased(
+                "ca endorse --directory",
+                directory.resolve("next-ca"),
+                "--former",
+                state(issuer).resolve("issuer/ca.pem"),
+                "--node",
+                issuer.config);
         JsonNode revocations = issuer.get("/v1/revocations");
         return () -> {
             assertRetained(revocations, issuer.get("/v1/revocations"));
-            assertThat(Endorsements.verified(RecordFiles.in(state(issuer)).load(), PemFile.readCertificates(directory.resolve("next-ca/ca.pem"))))
+            assertThat(Endorsements.verified(
+                            RecordFiles.in(state(issuer)).load(),
+                            PemFile.readCertificates(directory.resolve("next-ca/ca.pem"))))
                     .as("records that are valid under the next CA alone")
                     .anyMatch(record -> record.id().author().equals("issuer"));
         };
@@ -282,10 +316,14 @@ class StoredFormatsTest {
         Path backup = directory.resolve("backup");
         runReleased("ca backup", backup, "--node", issuer.config);
         return () -> {
-            TokenCluster.run(NodeProcess.words("join --name late --address 127.0.0.1 --directory", directory.resolve("late"), token)).succeeds();
+            TokenCluster.run(NodeProcess.words(
+                            "join --name late --address 127.0.0.1 --directory", directory.resolve("late"), token))
+                    .succeeds();
             Path restored = directory.resolve("restored");
-            TokenCluster.run(NodeProcess.words("ca restore", backup, "--directory", restored)).succeeds();
-            assertThat(restored.resolve("state/issuer/ca.key")).hasSameBinaryContentAs(state(issuer).resolve("issuer/ca.key"));
+            TokenCluster.run(NodeProcess.words("ca restore", backup, "--directory", restored))
+                    .succeeds();
+            assertThat(restored.resolve("state/issuer/ca.key"))
+                    .hasSameBinaryContentAs(state(issuer).resolve("issuer/ca.key"));
         };
     }
 
@@ -312,7 +350,8 @@ class StoredFormatsTest {
 
     private Executable partialPipedCopy() throws IOException {
         Path file = Files.write(directory.resolve("piped"), content("piped"));
-        OutputStream input = startReleased("send - --name piped --node", issuer.config).getOutputStream();
+        OutputStream input =
+                startReleased("send - --name piped --node", issuer.config).getOutputStream();
         Files.copy(file, input);
         input.flush();
         Executable resumed = storedChunks(file);
@@ -324,13 +363,18 @@ class StoredFormatsTest {
     }
 
     private Executable storedChunks(Path file) {
-        long bytes = await().until(() -> edge.transfer(file).path("verifiedBytes").asLong(), verified -> verified > 0);
-        return () -> edge.awaitTransfer(bytes + " resumed bytes", file, transfer -> transfer.path("resumedBytes").asLong() >= bytes);
+        long bytes =
+                await().until(() -> edge.transfer(file).path("verifiedBytes").asLong(), verified -> verified > 0);
+        return () -> edge.awaitTransfer(
+                bytes + " resumed bytes",
+                file,
+                transfer -> transfer.path("resumedBytes").asLong() >= bytes);
     }
 
     private Executable failedMember() throws InterruptedException {
         edge.kill();
-        await().untilAsserted(() -> assertThat(state(issuer).resolve("unreachable")).content().contains("\"edge\""));
+        await().untilAsserted(() ->
+                assertThat(state(issuer).resolve("unreachable")).content().contains("\"edge\""));
         return () -> assertThat(issuer.run("tree")).containsPattern("unreachable since .*: edge");
     }
 
@@ -349,16 +393,19 @@ class StoredFormatsTest {
     }
 
     private static void assertStored(NodeProcess node, String... paths) {
-        assertThat(paths).allSatisfy(path -> assertThat(state(node).resolve(path)).exists());
+        assertThat(paths)
+                .allSatisfy(path -> assertThat(state(node).resolve(path)).exists());
     }
 
     /** A node continues without a small file that it cannot read, but names it in a warning. */
     private void assertNoWarningAboutFiles(NodeProcess node) {
-        assertThat(node.output().lines()).noneMatch(line -> line.matches(".*(WARN|ERROR).*") && line.contains(directory.toString()));
+        assertThat(node.output().lines())
+                .noneMatch(line -> line.matches(".*(WARN|ERROR).*") && line.contains(directory.toString()));
     }
 
     private String runReleased(String command, Object... arguments) throws Exception {
-        try (CommandProcess process = CommandProcess.start(CommandProcess.from(release.classPath(), NodeProcess.words(command, arguments)))) {
+        try (CommandProcess process =
+                CommandProcess.start(CommandProcess.from(release.classPath(), NodeProcess.words(command, arguments)))) {
             assertThat(process.exitCode()).as(process.err()).isZero();
             return process.out().strip();
         }
@@ -385,7 +432,8 @@ class StoredFormatsTest {
 
     private static List<Path> find(Path root, String namePattern) throws IOException {
         try (Stream<Path> files = Files.walk(root)) {
-            return files.filter(file -> file.getFileName().toString().matches(namePattern)).toList();
+            return files.filter(file -> file.getFileName().toString().matches(namePattern))
+                    .toList();
         }
     }
 
@@ -396,7 +444,8 @@ class StoredFormatsTest {
     }
 
     private static byte[] pull(int port, String path) throws IOException {
-        try (InputStream in = URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
+        try (InputStream in =
+                URI.create("http://127.0.0.1:" + port + path).toURL().openStream()) {
             return in.readAllBytes();
         }
     }

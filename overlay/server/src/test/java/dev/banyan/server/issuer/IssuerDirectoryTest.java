@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.Callable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +41,7 @@ class IssuerDirectoryTest {
     }
 
     @Test
+    @Tag("long")
     void aFlippedBitNeverChangesAValue() throws Exception {
         directory.write(new EnrolledNode(
                 "web", "k", true, 1, token.id(), true, new Declaration("", List.of()), new EnrolledNode.First("k", 1)));

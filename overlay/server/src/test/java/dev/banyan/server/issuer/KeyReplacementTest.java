@@ -34,10 +34,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Renewals at an issuer without a node. */
+@Tag("long")
 class KeyReplacementTest {
     private static final Declaration NOTHING = new Declaration("", List.of());
 
@@ -125,6 +127,7 @@ class KeyReplacementTest {
     }
 
     @Test
+    @Tag("smoke")
     void eachRenewalHasANewKeyAndTheFormerOneCannotRenew() throws IOException {
         assertThat(List.of(first.key(), renew().key(), renew().key())).doesNotHaveDuplicates();
         assertThat(request(first, Optional.of(Certificates.newKeys())).toString())

@@ -9,6 +9,7 @@ import java.util.BitSet;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -110,6 +111,7 @@ class ChunkSearchTest {
 
     /** Compares with a search that tries all offsets. */
     @Test
+    @Tag("long")
     void allIsFoundThatASlowSearchFinds() {
         for (int round = 0; round < Cases.count("banyan.seeds", 20); round++) {
             byte[] earlier = bytes(20 * CHUNK + random.nextInt(CHUNK));

@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.zip.DataFormatException;
 import java.util.zip.Inflater;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -90,6 +91,7 @@ class PatchDecoderTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void damageEndsWithAPatchExceptionOrTheExactLength(long seed) throws IOException, DataFormatException {
         Random random = new Random(seed * Words.SPREAD);
         int rejectedCount = 0;

@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import java.util.zip.Deflater;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,6 +42,7 @@ class PatchEncoderTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void restoresAnyMembersAtAnyOffsetWithTrailingBytes(long seed) throws IOException {
         random.setSeed(seed * Words.SPREAD);
         byte[] base = {};
@@ -60,6 +62,7 @@ class PatchEncoderTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
+    @Tag("long")
     void restoresDamagedMembersExactly(long seed) throws IOException {
         random.setSeed(seed * Words.SPREAD);
         byte[] member = anyGzip(random, mixed(random, 4000));
@@ -128,6 +131,7 @@ class PatchEncoderTest {
 
     @ParameterizedTest
     @ValueSource(ints = {0, 600_000})
+    @Tag("long")
     void findsTheOldLayerAmongThoseThatTheTargetRetains(int removedBytes) throws IOException {
         byte[] system = gzip(noise(random, 1_000_000));
         byte[] plain = mixed(random, 1_500_000);
@@ -148,6 +152,7 @@ class PatchEncoderTest {
     }
 
     @Test
+    @Tag("long")
     void patchesUnchangedContentAfterMuchNewContentIfThePatchFits() throws IOException {
         byte[] kept = noise(random, 800_000);
         byte[] base = concat(noise(random, 600_001), kept);
@@ -172,6 +177,7 @@ class PatchEncoderTest {
     }
 
     @Test
+    @Tag("long")
     void keepsItsLimitsForDegenerateContents() throws IOException {
         for (byte[] unit : List.of(
                 new byte[1],

@@ -232,6 +232,7 @@ class SitePlanTest {
     }
 
     @Test
+    @Tag("long")
     void tenThousandMembersArePlannedAndDivided() {
         PlanJob job = jobForTenThousand();
         job.run();

@@ -138,6 +138,7 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void membersThatReturnTogetherCatchUpInBatches() {
         for (int seed : Cases.seeds(80)) {
             DeploymentSimulation world = deployed(seed, 14);

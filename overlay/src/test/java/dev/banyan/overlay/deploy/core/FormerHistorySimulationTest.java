@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FormerHistorySimulationTest extends FleetScenario {
@@ -76,6 +77,7 @@ class FormerHistorySimulationTest extends FleetScenario {
     }
 
     @Test
+    @Tag("long")
     void bothReleasesCanTakeTurnsBeyondTheLengthOfTheHistory() {
         for (int number = 0; number <= Ledger.GENERATIONS_MAX; number++) {
             deployed("good" + number, LIVE);

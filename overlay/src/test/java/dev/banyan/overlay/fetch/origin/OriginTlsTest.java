@@ -26,6 +26,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class OriginTlsTest {
     }
 
     @Test
+    @Tag("long")
     void theCertificatesOfOneServerApplyToNoOtherAndCountAsCredentials() throws Exception {
         X509Bundle own = new CertificateBuilder()
                 .ecp256()

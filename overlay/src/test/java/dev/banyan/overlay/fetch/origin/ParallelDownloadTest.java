@@ -24,10 +24,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class ParallelDownloadTest {
     private static final String TAG = "\"1\"";
     private static final int RANGE_BYTES = 16_384;
@@ -124,6 +126,7 @@ class ParallelDownloadTest {
     }
 
     @Test
+    @Tag("smoke")
     void requestsEachByteOnceOverConcurrentConnections() throws IOException {
         CountDownLatch concurrent = new CountDownLatch(4);
         serve(exchange -> {

@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -68,6 +69,7 @@ class PartialResponsesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("long")
     void everyLegalFormServesSegmentsResumptionAndParallelRanges(PartialForm form) throws IOException {
         assertServesAllParts(offer(exchange -> form.send(exchange, content)));
     }

@@ -25,6 +25,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TreeBacklogTest {
@@ -156,6 +157,7 @@ class TreeBacklogTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberBehindASlowLinkGetsThePlansOfAllKeptTransfersWithoutOverflowingIt() {
         relay.neighbourUp(0, SOURCE, LinkRole.PARENT);
         IntStream.rangeClosed(1, 16).forEach(number -> relayReceives(number, 0, 10));

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class FrameDecoderTest {
@@ -123,6 +124,7 @@ class FrameDecoderTest {
     }
 
     @Test
+    @Tag("long")
     void pinsLittleMemoryWhenAPeerDribblesSingleBytes() {
         UnpooledByteBufAllocator allocator = new UnpooledByteBufAllocator(true);
         FrameDecoder decoder = decoder(BULK);

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which members a cluster gives up; members are letters, and time is told in seconds. */
@@ -279,6 +280,7 @@ class DowningTest {
     }
 
     @Test
+    @Tag("long")
     void ofTwoPartsExactlyOneStaysAndStaysWhole() {
         for (int seed : Cases.seeds(500)) {
             SplittableRandom random = new SplittableRandom(seed);

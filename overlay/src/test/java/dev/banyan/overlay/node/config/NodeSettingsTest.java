@@ -14,6 +14,7 @@ import java.net.ServerSocket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -57,6 +58,7 @@ class NodeSettingsTest {
     }
 
     @Test
+    @Tag("long")
     void aBadFanOutIsRefused() {
         assertRefused(Nodes.settings("a").with("banyan.tree.fan-out", -1), "banyan.tree.fan-out", "-1");
     }
@@ -113,6 +115,7 @@ class NodeSettingsTest {
     }
 
     @Test
+    @Tag("long")
     void aBadGroupNameIsRefusedWithoutHarm() {
         Overlay node = Overlay.start(Nodes.settings("a"));
         try {

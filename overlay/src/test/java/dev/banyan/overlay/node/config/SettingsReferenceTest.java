@@ -34,6 +34,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Generates the settings reference, which lists only the settings that an operator has a reason to change. */
@@ -158,6 +159,7 @@ class SettingsReferenceTest {
     }
 
     @Test
+    @Tag("long")
     void everySettingThatAMessageOrAGuideAdvisesToChangeIsListed() throws IOException {
         for (Path file : files(
                 ".*\\.(java|md)",

@@ -34,6 +34,7 @@ class RecordSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void allNodesConvergeThroughBrokenLinksAndRestarts() {
         for (int seed : SEEDS) {
             Network network = new Network(seed, 8);

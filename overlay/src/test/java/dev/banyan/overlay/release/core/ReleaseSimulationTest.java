@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.Cases;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class ReleaseSimulationTest {
     private static final int[] SEEDS = Cases.seeds("banyan.releases", 10_000);
 

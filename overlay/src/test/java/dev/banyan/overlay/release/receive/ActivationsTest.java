@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -104,6 +105,7 @@ class ActivationsTest {
     }
 
     @Test
+    @Tag("long")
     void theContentIdDoesNotDependOnTheOrderOfChunks() throws IOException {
         Passage passage = Passage.of(SampleTree.make(temp.resolve("large"), 60, 1));
         List<String> ids = new ArrayList<>();

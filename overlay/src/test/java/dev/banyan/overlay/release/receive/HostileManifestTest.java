@@ -34,6 +34,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -126,6 +127,7 @@ class HostileManifestTest {
     }
 
     @Test
+    @Tag("long")
     void aDamagedTableIsRefusedOrHarmless() throws IOException {
         List<ManifestEntry> entries = new ArrayList<>(List.of(ROOT));
         for (char name = 'a'; name < 'g'; name++) {

@@ -13,10 +13,12 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Partitions that last about as long as the grace time, on slow links, while members write and restart. */
+@Tag("long")
 class StateConvergenceTest {
     private static final StateSettings SETTINGS = new StateSettings(Duration.ofSeconds(10), 1000, 1_000_000, 64 * 1024);
     private static final long STEP_NANOS = Duration.ofMillis(250).toNanos();

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Members in a line, each with a link to the next; the first is the root. */
@@ -411,6 +412,7 @@ class StateCoreTest {
     }
 
     @Test
+    @Tag("long")
     void removedValuesTakeNoRoomForEver() {
         settings = LITTLE_ROOM;
         Member root = member("root", 1);

@@ -16,6 +16,7 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -144,6 +145,7 @@ class AdminPathsTest {
     }
 
     @Test
+    @Tag("long")
     void tells100EntriesOfTheJournalUnlessAskedForMoreOrLess() throws Exception {
         assertReport(node.get("/v1/journal"), Map.of("entries", List.of(FakeBackend.ENTRY)));
         node.get("/v1/journal?limit=1");

@@ -72,7 +72,6 @@ class AdminTopicsTest {
     }
 
     @Test
-    @Tag("smoke")
     void aSubscriptionIsALinePerDelivery() throws Exception {
         node.backend.ready = CompletableFuture.completedFuture(Done.getInstance());
         node.backend.deliveries = Source.from(List.of(
@@ -156,7 +155,6 @@ class AdminTopicsTest {
     }
 
     @Test
-    @Tag("smoke")
     void messagesOfAWebSocketArePublishedAndReceiptsComeBack() {
         RecordingListener ear = new RecordingListener();
         WebSocket socket = socket("/v1/topics/news/publish?ack=all", ear);

@@ -25,11 +25,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The alerts and the dashboard in conf/ use what {@code GET /metrics} tells, and use it right. */
+@Tag("long")
 class MonitoringFilesTest {
     private static final Path CONF = Repository.ROOT.resolve("conf");
     /** Prometheus itself gives every sample these. */

@@ -7,6 +7,7 @@ import dev.banyan.server.cli.ExitCode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -44,6 +45,7 @@ class AdminConnectionTest extends AdminCommandTest {
     }
 
     @Test
+    @Tag("long")
     void aBusyNodeHasAsMuchTimeToOpenAWebSocketAsForAnyResponse() {
         admin.respondsAfter(Duration.ofSeconds(4));
 

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class IssuerBackupTest {
     @TempDir
     Path root;
@@ -68,6 +69,7 @@ class IssuerBackupTest {
     }
 
     @Test
+    @Tag("smoke")
     void restoresALostMachineFromAPrivateFile() throws IOException {
         String config = Files.readString(cluster.config("issuer"));
         List<TokenEntry> tokens = IssuerDirectory.in(state("issuer")).tokens();
@@ -205,6 +207,7 @@ class IssuerBackupTest {
     }
 
     @Test
+    @Tag("smoke")
     void readsFormat1() throws IOException {
         try (InputStream stored = getClass().getResourceAsStream("/issuer-backup-1.txt")) {
             Files.write(backup, stored.readAllBytes());
@@ -237,7 +240,6 @@ class IssuerBackupTest {
     }
 
     @Test
-    @Tag("long")
     void aRestoredIssuerLearnsOfLaterRevocations() throws IOException {
         try (TokenCluster live = new TokenCluster(root.resolve("live")).init()) {
             live.join(live.token(), "web").succeeds();

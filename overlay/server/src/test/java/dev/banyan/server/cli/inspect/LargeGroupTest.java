@@ -19,9 +19,11 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Commands on a group of 1,000 members in a tree of fan-out 4, of which the last three are core nodes. */
+@Tag("long")
 class LargeGroupTest extends AdminCommandTest {
     private static final int MEMBERS = 1000;
 

@@ -29,9 +29,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class PodPreparationTest {
     private static final String ISSUER = "b-core-0";
 
@@ -52,6 +54,7 @@ class PodPreparationTest {
     };
 
     @Test
+    @Tag("smoke")
     void aNewPodWaitsForTheIssuerAndThenGetsTheTokenOfItsRole() throws IOException {
         assertThat(prepare("m1")).get().asString().contains("waiting for the pod b-core-0");
 
@@ -162,6 +165,7 @@ class PodPreparationTest {
     }
 
     @Test
+    @Tag("smoke")
     void aSecretOfFormat1IsReadAndANewerOneIsRefused() throws IOException {
         prepare(ISSUER);
         JoinToken token = token("m1");

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.fetch.origin.PartialForm;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("long")
 class HttpMirrorDownloadsTest extends HttpMirrorFixture {
     private void assertIsShared(String path) throws Exception {
         for (int i = 0; i < 2; i++) {

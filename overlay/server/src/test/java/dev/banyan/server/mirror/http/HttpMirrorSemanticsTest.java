@@ -17,11 +17,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class HttpMirrorSemanticsTest extends HttpMirrorFixture {
     @Test
     void servesClosedRangesOfTheCurrentVersionFromTheCache() throws Exception {
@@ -85,6 +87,7 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"Age", "Expires", "X-HF-Warning", "X-Request-Id"})
+    @Tag("smoke")
     void forwardsResponseFields(String name) throws Exception {
         serve("/described", LARGE, name, "590");
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.http.HttpResponse;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -125,6 +126,7 @@ class PackageIndexTest extends HttpMirrorFixture {
     }
 
     @Test
+    @Tag("long")
     void fullNpmMetadataReplacesTheAbbreviatedFormDuringAnOutageUnlessThatWasDenied() throws Exception {
         String either = NPM + "; q=1.0, application/json; q=0.8, */*";
         serve("/full", "{}", "Content-Type", "application/json");

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -111,6 +112,7 @@ class AuthorizationReuseTest {
     }
 
     @Test
+    @Tag("long")
     void aLayerWhoseManifestStatesTheWrongSizeIsNotReadAheadButServed() throws Exception {
         String next = store("sized", "blobs", "longer");
         beginPull("sized", layer("longer").replace(":6}", ":2}"));

@@ -28,10 +28,12 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real nodes, the last in another site, and a registry on which the token of each repository is its name. */
+@Tag("long")
 class BundledPullTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final List<String> NAMES = List.of("issuer", "second", "remote");
@@ -154,6 +156,7 @@ class BundledPullTest {
     }
 
     @Test
+    @Tag("smoke")
     void layersAreDownloadedWithoutASeparateCheckAndBundledWithinASite() {
         Image image = new Image("plain");
         assertThat(image.pull(0, LAYERS)).containsOnly("ORIGIN");

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A real node, and a registry that keeps its repositories in a project and gives anonymous clients a token. */
+@Tag("long")
 class RegistryAccessTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
     private static final String NOBODY = "";
