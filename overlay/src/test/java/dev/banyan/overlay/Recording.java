@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.Collection;
 import java.util.List;
 
-/** Facts about a released interface, one per line. Lines are added at a release, and never removed. */
+/** Facts about a released interface, one per line. Lines are added at a release. */
 public record Recording(Path file) {
     /** The recording of this name in the test resources. */
     public static Recording of(String name) {
