@@ -41,9 +41,9 @@
     <!-- The version of all artifacts. VersionCopiesTest copies it to the chart and the manual. -->
     <revision>0.3.0-SNAPSHOT</revision>
     <!-- The latest release, with which the profile "released-api" compares the libraries. -->
-    <banyan.baseline.commit>d13fc4ef</banyan.baseline.commit>
-    <banyan.baseline.version>0.2.0</banyan.baseline.version>
-    <banyan.baseline.directory>integrations</banyan.baseline.directory>
+    <baseline.commit>d13fc4ef</baseline.commit>
+    <baseline.version>0.2.0</baseline.version>
+    <baseline.directory>integrations</baseline.directory>
     <!-- The publisher's details, which .ci/build-release takes as options. -->
     <banyan.url />
     <banyan.scm />
@@ -544,7 +544,7 @@
               <configuration>
                 <oldVersion>
                   <file>
-                    <path>${banyan.former}/${banyan.baseline.commit}/${banyan.baseline.directory}/${project.artifactId}-${banyan.baseline.version}.jar</path>
+                    <path>${banyan.former}/${baseline.commit}/${baseline.directory}/${project.artifactId}-${baseline.version}.jar</path>
                   </file>
                 </oldVersion>
               </configuration>

@@ -298,7 +298,7 @@
         </property>
       </activation>
       <properties>
-        <banyan.baseline.directory>lib</banyan.baseline.directory>
+        <baseline.directory>lib</baseline.directory>
       </properties>
       <build>
         <plugins>

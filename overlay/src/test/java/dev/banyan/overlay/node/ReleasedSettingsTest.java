@@ -54,6 +54,8 @@ class ReleasedSettingsTest {
         List<String> constants = released.withoutPath("banyan.pekko").entrySet().stream()
                 .map(Map.Entry::getKey)
                 .filter(key -> !key.matches("banyan\\.tree\\.(sim|forest)\\..*"))
+                // Only the server reads these sections.
+                .filter(key -> !key.matches("banyan\\.(admin|mirror)\\..*"))
                 .filter(key -> !ConfigFactory.defaultReference().hasPathOrNull(key))
                 .toList();
         assertThat(constants).isNotEmpty().allSatisfy(key -> {
