@@ -100,7 +100,7 @@ final class MemberPrograms {
 
     private void run(Follower.Program hook, Invocation invocation, Consumer<HookRun> done) {
         LOG.info("running the {} hook for {}", DeploySettings.key(hook), versions.path());
-        context.storage().hooks().runLifecycle(command(hook), invocation, run -> {
+        context.storage().hooks().programs().runLifecycle(command(hook), invocation, run -> {
             if (!run.worked()) {
                 LOG.warn(
                         "the {} hook for {} failed (exit code {}): {}",
@@ -121,6 +121,7 @@ final class MemberPrograms {
     void check(Installed installed, Intent intent, Consumer<Follower.Result> done) {
         context.storage()
                 .hooks()
+                .programs()
                 .check(
                         command(Follower.Program.HEALTH_CHECK),
                         invocation(installed, intent),

@@ -55,6 +55,15 @@ final class HookRecords {
                 .write(Checksum.append(Json.MAPPER.writeValueAsBytes(note)));
     }
 
+    /** Only logs a failure. A deployment repeats an unfinished run on its own, and its rollback must work on a full disk. */
+    void writeIfPossible(HookRecord record) {
+        try {
+            write(record);
+        } catch (IOException e) {
+            LOG.warn("cannot record the hook for {}; running it nevertheless: {}", record.target(), e.toString());
+        }
+    }
+
     void remove(HookRecord note) {
         try {
             AtomicFile.at(fileOf(note.target(), note.transfer())).delete();

@@ -102,7 +102,7 @@ class HooksTest {
     void theRecordsOfDeletedFilesAreRemovedWhileTheNodeRuns() throws Exception {
         begin(SOON, "test $BANYAN_NAME = kept || rm \"$BANYAN_PATH\"");
         result(arrives("consumed", "a"));
-        for (int run = 0; run <= 2 * Hooks.SWEEP_EVERY; run++) {
+        for (int run = 0; run <= 2 * HookQueue.SWEEP_EVERY; run++) {
             result(arrives("kept", "version " + run));
         }
 
