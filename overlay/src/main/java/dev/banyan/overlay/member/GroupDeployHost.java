@@ -13,10 +13,10 @@ import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
 /** Gives deployments access to the current session of a group. Any thread. */
-record GroupDeployHost(GroupMember member, MemberLabels memberLabels) implements DeployHost {
+record GroupDeployHost(MemberFeatures member) implements DeployHost {
     @Override
     public String group() {
-        return member.name();
+        return member.name;
     }
 
     @Override
@@ -31,37 +31,37 @@ record GroupDeployHost(GroupMember member, MemberLabels memberLabels) implements
 
     @Override
     public long rootSinceNanos() {
-        return member.rootSinceNanos();
+        return member.lifecycle.rootSinceNanos();
     }
 
     @Override
     public Map<String, String> labels() {
-        return memberLabels.own();
+        return member.labels.own();
     }
 
     @Override
     public Map<String, String> labelsOf(String other) {
-        return memberLabels.of(other);
+        return member.labels.of(other);
     }
 
     @Override
     public Set<String> members() {
-        return member.memberNames();
+        return member.members.names();
     }
 
     @Override
     public List<String> unreachable() {
-        return member.unreachable().names();
+        return member.unreachable.names();
     }
 
     @Override
     public List<String> vanished() {
-        return member.vanished().stream().map(NodeId::name).toList();
+        return member.members.vanished().stream().map(NodeId::name).toList();
     }
 
     @Override
     public Map<String, String> sites() {
-        return member.sites();
+        return member.sites.live();
     }
 
     @Override
@@ -83,6 +83,6 @@ record GroupDeployHost(GroupMember member, MemberLabels memberLabels) implements
 
     @Override
     public Optional<SavedBytes> saved(String transferName) {
-        return member.history().lastSaved(transferName);
+        return member.history.get().lastSaved(transferName);
     }
 }

@@ -1,7 +1,9 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.group.core.MemberEntry;
 import dev.banyan.overlay.state.Tables;
+import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -75,6 +78,15 @@ final class MemberList {
         // Sorted, so that the newest incarnation decides while the cluster lists two.
         all().forEach(member -> versions.compute(member.name(), (name, earlier) -> stated.get(member)));
         return versions;
+    }
+
+    /** The link address of that incarnation of a member, according to the member table. */
+    Optional<String> linkAddressOf(NodeId member) {
+        return tables.reserved(MemberEntry.TABLE, TopicCodec.bytes())
+                .get(member.name())
+                .flatMap(entry -> MemberEntry.decode(member.name(), new Value(entry.value())))
+                .filter(entry -> entry.id().equals(member))
+                .map(MemberEntry::linkAddress);
     }
 
     private Snapshot current() {

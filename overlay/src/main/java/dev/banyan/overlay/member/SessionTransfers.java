@@ -15,7 +15,7 @@ import java.util.List;
 /** The transfers of one session, and the features that build on them, each of which starts on its own first use. Any thread. */
 final class SessionTransfers {
     /** The parts of the member, which outlive the session. */
-    record Wiring(GroupMember member, MemberLabels labels, ReceiveStorage storage, Releases releases) {}
+    record Wiring(MemberFeatures member, ReceiveStorage storage, Releases releases) {}
 
     private final GroupTransfers transfers;
     private final Patches patches;
@@ -29,9 +29,9 @@ final class SessionTransfers {
                 services.factory(),
                 services.sendSettings(),
                 services.numbers(),
-                parts.member().history(),
+                parts.member().history.get(),
                 services.sources(),
-                parts.member()::memberIds);
+                parts.member().members::all);
         this.fetches = new Lazy<>(() ->
                 new Fetches(wiring, transfers(), node.fetch().get(), patches().offers()));
         this.patches = new Patches(
@@ -41,16 +41,16 @@ final class SessionTransfers {
                         wiring,
                         transfers(),
                         node.patches().get(),
-                        parts.member().queries(),
-                        parts.member()::sites,
-                        parts.member()::downloads,
+                        parts.member().state.questions(),
+                        parts.member().sites::live,
+                        () -> parts.member().session().features().fetches().requests(),
                         parts.storage()::directory,
                         () -> node.fetch().get().store()));
         this.transfers = new GroupTransfers(wiring, parts.storage(), parts.releases(), fetches, patches);
         this.sender = new Lazy<>(() -> new FileSender(
                 wiring,
                 transfers,
-                new KnownMembers(parts.member(), parts.labels()),
+                new KnownMembers(parts.member()),
                 parts.releases().stamps(),
                 patches.offers()));
     }
@@ -71,26 +71,26 @@ final class SessionTransfers {
         return fetches.get();
     }
 
-    private record KnownMembers(GroupMember member, MemberLabels labels) implements FileSender.Members {
+    private record KnownMembers(MemberFeatures member) implements FileSender.Members {
         @Override
         public int count() {
-            return member.memberIds().size();
+            return member.members.all().size();
         }
 
         @Override
         public List<String> resolve(List<String> recipients) {
-            return labels.named(recipients);
+            return member.labels.named(recipients);
         }
 
         @Override
         public List<String> unreachable() {
-            return member.unreachable().names();
+            return member.unreachable.names();
         }
 
         @Override
         public List<String> older() {
-            return member.memberIds().stream()
-                    .filter(other -> member.linkAddressOf(other).isEmpty())
+            return member.members.all().stream()
+                    .filter(other -> member.members.linkAddressOf(other).isEmpty())
                     .map(NodeId::name)
                     .toList();
         }

@@ -20,12 +20,12 @@ import org.apache.pekko.Done;
 
 /** Connects a group's state tables and queries, which outlive its sessions, to the current session. Any thread. */
 final class StateBinding implements QueryService.Group {
-    private final GroupMember member;
+    private final MemberFeatures member;
     private final Tables tables;
     private final QueryService questions;
 
     /** @param member is not used during construction */
-    StateBinding(GroupMember member, String group, int valueBytesMax) {
+    StateBinding(MemberFeatures member, String group, int valueBytesMax) {
         this.member = member;
         this.tables = new Tables(group, valueBytesMax, (table, value) -> Callbacks.handOver(put(table, value)));
         this.questions = new QueryService(valueBytesMax, this);
@@ -55,8 +55,8 @@ final class StateBinding implements QueryService.Group {
                             () -> written.complete(Done.getInstance())));
             if (!written.isDone()) {
                 // The session is over, so the core did not run.
-                written.completeExceptionally(new OverlayException(
-                        member.lifecycle().isLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
+                written.completeExceptionally(
+                        new OverlayException(member.sessions.isLeft() ? GroupContext.LEFT : GroupContext.INTERRUPTED));
             }
         });
     }
@@ -68,8 +68,8 @@ final class StateBinding implements QueryService.Group {
 
     @Override
     public void ask(StateMessage.Asked question, Collection<String> members) {
-        if (member.lifecycle().isLeft()) {
-            throw new OverlayException("this node has left group " + member.name() + "; join it again");
+        if (member.sessions.isLeft()) {
+            throw new OverlayException("this node has left group " + member.name + "; join it again");
         }
         tell((core, now) -> core.ask(now, question, members));
     }
@@ -86,7 +86,7 @@ final class StateBinding implements QueryService.Group {
 
     @Override
     public Collection<String> members() {
-        return member.memberNames();
+        return member.members.names();
     }
 
     @Override

@@ -1,0 +1,186 @@
+package dev.banyan.overlay.member;
+
+import dev.banyan.overlay.deploy.DeploymentService;
+import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupFeatures;
+import dev.banyan.overlay.group.GroupHost;
+import dev.banyan.overlay.group.GroupLifecycle;
+import dev.banyan.overlay.group.GroupSession;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.overlay.group.SessionSource;
+import dev.banyan.overlay.group.events.GroupEvents;
+import dev.banyan.overlay.lazy.Lazy;
+import dev.banyan.overlay.membership.ControlChannel;
+import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.patch.Patches;
+import dev.banyan.overlay.release.Releases;
+import dev.banyan.overlay.release.receive.ReceiveStorage;
+import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.state.core.StateMessage;
+import dev.banyan.overlay.topic.Topics;
+import dev.banyan.overlay.topicstore.DurableTopics;
+import dev.banyan.overlay.transfers.FileSender;
+import dev.banyan.overlay.transfers.TransferHistory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Creates and connects the features of a {@link GroupMember}. They outlive a session; each session also has its own {@link SessionFeatures}. A
+ * {@link Lazy} feature must not be loaded before its first use, so refer to its methods in lambdas and not by method references. Any thread.
+ */
+final class MemberFeatures {
+    final String name;
+    final NodeServices services;
+    final GroupEvents events;
+    final Lazy<TransferHistory> history;
+    final Lazy<ReceiveStorage> storage;
+    final StateBinding state;
+    final Lazy<Releases> releases;
+    final GroupLifecycle<SessionFeatures> sessions;
+    final MemberList members;
+    final UnreachableMembers unreachable;
+    final MemberLabels labels;
+    final RoundTrips roundTrips;
+    final Surveys surveys;
+    final MemberSites sites;
+    final Lazy<TrafficSurvey> traffic;
+    final Topics topics;
+    final InterruptionWatch interruptions;
+    final DurableTopics durableTopics;
+    final Lazy<DeploymentService> deployments;
+    final MemberLifecycle lifecycle;
+
+    private final GroupAddressees addressees;
+    private volatile Optional<Path> receiveDirectory;
+    private volatile long upLimitBitsPerSecond;
+    private volatile long crossSiteLimitBitsPerSecond;
+
+    MemberFeatures(
+            String name,
+            GroupHost host,
+            NodeServices services,
+            SessionSource source,
+            ControlChannel control,
+            ControlSystem system) {
+        GroupSettings settings = host.settings();
+        String self = host.self().name();
+        int valueBytesMax = settings.state().valueBytesMax();
+        this.name = name;
+        this.services = services;
+        this.events = new GroupEvents(self, settings.eventBuffer(), settings.journalSize(), settings.slowNames());
+        this.receiveDirectory = settings.receiveDirectory();
+        this.lifecycle = new MemberLifecycle(this, host);
+        this.history = new Lazy<>(() -> new TransferHistory(self, name, settings, host.nanoClock()));
+        this.storage = new Lazy<>(() -> services.transfers().get().storage(this::receiveDirectory));
+        this.state = new StateBinding(this, name, valueBytesMax);
+        CurrentStreams streams = new CurrentStreams(() -> session().streams());
+        // Before the sessions, which would have to be stopped if the store cannot be opened.
+        this.durableTopics = new DurableTopics(new DurableTopics.Wiring(
+                self,
+                services.stateDirectory()
+                        .map(directory -> directory.resolve("topics").resolve(name)),
+                settings.topic().durable(),
+                streams,
+                state.tables(),
+                state.questions(),
+                settings.state().messageBytesMax() / 2,
+                host.nanoClock(),
+                lifecycle::awaitsContact));
+        this.releases = new Lazy<>(
+                () -> new Releases(self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolve));
+        this.sessions = new GroupLifecycle<>(
+                new GroupLifecycle.Wiring<>(name, control, source, events, this::createFeatures, lifecycle),
+                host,
+                system);
+        this.members = new MemberList(state.tables(), () -> session().known());
+        this.unreachable = new UnreachableMembers(name, members, host.self().isEdge(), services);
+        this.labels = new MemberLabels(state.tables());
+        labels.write(settings.labels());
+        this.addressees = new GroupAddressees(self, labels, members::names, lifecycle::contact);
+        this.roundTrips = new RoundTrips(state.questions(), this::context);
+        this.surveys = new Surveys(state.questions(), members, this::session);
+        this.sites = new MemberSites(state.tables(), settings.siteLabel());
+        this.traffic = new Lazy<>(() -> new TrafficSurvey(
+                state.questions(),
+                history.get(),
+                () -> members.all().size(),
+                () -> host.self().incarnation()));
+        this.interruptions = new InterruptionWatch(streams);
+        this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
+        this.deployments = new Lazy<>(this::startDeployments);
+        events.onEvent(lifecycle::onEvent);
+    }
+
+    /** Starts the first session. Call once. */
+    void start(ControlSystem system) {
+        startFeaturesOnDemand();
+        sessions.start(system);
+        durableTopics.start();
+    }
+
+    private DeploymentService startDeployments() {
+        DeploymentService service = new DeploymentService(new DeploymentService.Wiring(
+                new GroupDeployHost(this),
+                services.deployments().records(),
+                state.questions(),
+                storage.get(),
+                releases.get().supply(),
+                services.stateDirectory()));
+        service.start(sessions.placed());
+        return service;
+    }
+
+    /** Lets the records and queries of other members start the features that they concern. */
+    private void startFeaturesOnDemand() {
+        services.deployments().startOnRecord(deployments);
+        QueryService queries = state.questions();
+        queries.startOnQuery(QueryService.RESERVED + "deploy-", deployments);
+        queries.startOnQuery(StateMessage.Asked.TO_ROOT + "deploy-", deployments);
+        queries.startOnQuery(QueryService.RESERVED + "image-", deployments);
+        queries.startOnQuery(QueryService.RESERVED + "release", releases);
+        queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
+        queries.respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
+        queries.respondTo(
+                Patches.REPEAT, query -> session().features().patches().repeat(query));
+    }
+
+    private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
+        Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
+                group, services, new SessionTransfers.Wiring(this, storage.get(), releases.get())));
+        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(links));
+        features.applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
+        return features;
+    }
+
+    GroupSession<SessionFeatures> session() {
+        return sessions.session();
+    }
+
+    GroupContext context() {
+        return session().context();
+    }
+
+    FileSender sender() {
+        return session().features().sender();
+    }
+
+    void limited(long upBitsPerSecond, long crossSiteBitsPerSecond) {
+        upLimitBitsPerSecond = upBitsPerSecond;
+        crossSiteLimitBitsPerSecond = crossSiteBitsPerSecond;
+        session().features().applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
+    }
+
+    Optional<Path> receiveDirectory() {
+        return receiveDirectory;
+    }
+
+    void receiveInto(Path directory) {
+        receiveDirectory = Optional.of(directory);
+        deployments.ifStarted().ifPresent(started -> started.memberChanged());
+    }
+
+    List<String> resolve(List<String> recipients) {
+        return addressees.named(recipients);
+    }
+}
