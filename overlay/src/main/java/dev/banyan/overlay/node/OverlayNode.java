@@ -247,7 +247,7 @@ public final class OverlayNode implements Overlay {
 
     /** Joins the cluster in the background, and resumes the work of an earlier run. Called once, after construction. */
     void begin() {
-        trust.catchUp();
+        trust.exchange().catchUp();
         control.join(new ControlPlane.Node(self, state, clock, this::isStarved, groups.values(), mail, this::giveUp));
         started = true;
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
@@ -267,7 +267,7 @@ public final class OverlayNode implements Overlay {
         if (!started) {
             offered.refuse(LinkReason.BUSY, settings.name() + " is starting; retry later", List.of());
         } else if (RecordVisits.isVisit(offered.hello())) {
-            trust.offered(offered);
+            trust.exchange().offered(offered);
         } else if (offered.hello().kind() instanceof LinkKind.Mail) {
             mail.offered(offered);
         } else if (group == null) {

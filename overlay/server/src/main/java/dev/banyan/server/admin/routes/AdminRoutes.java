@@ -84,8 +84,8 @@ final class AdminRoutes extends AllDirectives {
         this.gate = gate;
         this.streams = new OpenStreams(system, settings);
         this.topicTokens = topics.tokens;
-        this.publishing = new PublishRoutes(system, settings, backend, streams, topics);
-        this.subscribing = new SubscribeRoutes(system, settings, backend, streams, topics);
+        this.publishing = new PublishRoutes(system, settings, backend.topics(), streams, topics);
+        this.subscribing = new SubscribeRoutes(system, settings, backend.topics(), streams, topics);
         this.sending = new SendRoutes(backend, streams);
         this.deferred = new DeferredResponses(settings, streams);
         this.fetching = new FetchRoutes(system, deferred, backend, streams);
@@ -93,7 +93,7 @@ final class AdminRoutes extends AllDirectives {
         this.deployments = new DeploymentRoutes(backend, deferred, streams);
         this.images = new ImageRoutes(system, backend, deferred, streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
-        this.durable = new DurableRoutes(backend);
+        this.durable = new DurableRoutes(backend.topics());
         this.console = new ConsoleRoutes(sessions);
         this.errors = new ErrorResponses(settings);
     }
@@ -180,7 +180,7 @@ final class AdminRoutes extends AllDirectives {
                 path(
                         segment("v1").slash("topics"),
                         () -> get(() -> withoutParameters(
-                                () -> report(backend.topics().thenApply(topics -> Map.of("topics", topics)))))),
+                                () -> report(backend.topics().list().thenApply(topics -> Map.of("topics", topics)))))),
                 path(
                         segment("v1").slash("journal"),
                         () -> get(() -> parameters(
@@ -192,10 +192,12 @@ final class AdminRoutes extends AllDirectives {
         return concat(
                 path(
                         segment("v1").slash("transfers"),
-                        () -> get(() -> withoutParameters(() -> list("transfers", backend.transfers())))),
+                        () -> get(() -> withoutParameters(
+                                () -> list("transfers", backend.transfers().reports())))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)),
-                        parts -> get(() -> withoutParameters(() -> transfer(TransferPath.id(parts), backend::sent)))),
+                        parts -> get(() ->
+                                withoutParameters(() -> transfer(TransferPath.id(parts), backend.transfers()::sent)))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("members"),
                         parts -> get(() -> withoutParameters(() -> members(TransferPath.id(parts))))),
@@ -210,7 +212,8 @@ final class AdminRoutes extends AllDirectives {
                         segment("v1").slash("releases"),
                         () -> get(() -> parameters(
                                 List.of(SendRoutes.NAME),
-                                values -> report(backend.releases(Optional.ofNullable(values.get(SendRoutes.NAME))
+                                values -> report(backend.transfers()
+                                        .releases(Optional.ofNullable(values.get(SendRoutes.NAME))
                                                 .map(names -> names.get(0)))
                                         .thenApply(ReleasesReport::of))))),
                 path(segment("v1").slash("durable"), () -> get(() -> withoutParameters(durable::report))),
@@ -365,8 +368,9 @@ final class AdminRoutes extends AllDirectives {
                                 withoutParameters(() -> body(bytes -> fetching.preload(RequestBody.preload(bytes)))))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash(LIMIT),
-                        parts -> post(() -> withoutParameters(() -> body(bytes ->
-                                transfer(TransferPath.id(parts), id -> backend.limit(id, RequestBody.limit(bytes))))))),
+                        parts -> post(() -> withoutParameters(() -> body(bytes -> transfer(
+                                TransferPath.id(parts),
+                                id -> backend.transfers().limit(id, RequestBody.limit(bytes))))))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("cancel"),
                         parts -> post(() ->
@@ -392,7 +396,7 @@ final class AdminRoutes extends AllDirectives {
     /** Any send can wait for the node to attach. Scanning a large directory takes longer, so its response is deferred. */
     private Route send(RequestBody.SendRequest request) {
         Supplier<CompletionStage<SendReport>> begin = () -> CompletableFuture.supplyAsync(
-                () -> backend.send(request.file(), request.name(), request.options()),
+                () -> backend.transfers().send(request.file(), request.name(), request.options()),
                 system.dispatchers().lookup(DispatcherSelector.blocking()));
         if (!Files.isDirectory(request.file())) {
             return completeWithFuture(begin.get().thenApply(begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
@@ -403,7 +407,7 @@ final class AdminRoutes extends AllDirectives {
 
     private Route rollback(String name, RequestBody.RollbackRequest request) {
         return completeWithFuture(respond(
-                backend.rollback(name, request.version(), request.options()),
+                backend.transfers().rollback(name, request.version(), request.options()),
                 begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
     }
 
@@ -417,12 +421,14 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route links(String id) {
-        return backend.members(id).isEmpty() ? members(id) : report(backend.links(id));
+        return backend.transfers().members(id).isEmpty()
+                ? members(id)
+                : report(backend.transfers().links(id));
     }
 
     private Route cancel(String id, byte[] body) {
         RequestBody.empty(body);
-        return transfer(id, backend::cancel);
+        return transfer(id, backend.transfers()::cancel);
     }
 
     private Route transfer(String id, Function<String, Optional<SendReport>> report) {
@@ -437,7 +443,8 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route members(String id) {
-        return complete(backend.members(id)
+        return complete(backend.transfers()
+                .members(id)
                 .map(found -> Responses.json(StatusCodes.OK, found))
                 .orElseGet(() -> Responses.error(
                         StatusCodes.NOT_FOUND,

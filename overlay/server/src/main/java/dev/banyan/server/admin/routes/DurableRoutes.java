@@ -1,6 +1,6 @@
 package dev.banyan.server.admin.routes;
 
-import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.TopicBackend;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
@@ -8,9 +8,9 @@ import org.apache.pekko.http.javadsl.server.Route;
 
 /** The routes for the stores and the subscribers of durable topics. */
 final class DurableRoutes extends AllDirectives {
-    private final AdminBackend backend;
+    private final TopicBackend backend;
 
-    DurableRoutes(AdminBackend backend) {
+    DurableRoutes(TopicBackend backend) {
         this.backend = backend;
     }
 

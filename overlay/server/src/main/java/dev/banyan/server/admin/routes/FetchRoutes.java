@@ -69,7 +69,7 @@ final class FetchRoutes extends AllDirectives {
             CompletionStage<HttpResponse> response = waiting.join(
                     id,
                     request,
-                    () -> backend.fetch(request.uri(), request.options(), output),
+                    () -> backend.transfers().fetch(request.uri(), request.options(), output),
                     content -> afterFirstBytes(content, request.position(), http));
             // A client with an ID expects the close, and repeats its request. Any other would get no response.
             if (id.isEmpty()) {
@@ -93,7 +93,8 @@ final class FetchRoutes extends AllDirectives {
     /** Responds once the transfer has started, which can take as long as a download by another member. */
     Route preload(RequestBody.PreloadRequest request) {
         return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
-                backend.preload(request.uri(), request.options(), request.to(), request.members())
+                backend.transfers()
+                        .preload(request.uri(), request.options(), request.to(), request.members())
                         .thenApply(UploadReport::sent),
                 FetchRoutes::errorResponse))));
     }

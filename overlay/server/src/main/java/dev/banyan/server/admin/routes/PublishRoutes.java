@@ -2,8 +2,8 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.PostReceipt;
 import dev.banyan.server.admin.json.PublishReport;
 import java.nio.charset.StandardCharsets;
@@ -49,7 +49,7 @@ final class PublishRoutes extends AllDirectives {
 
     private final ActorSystem<?> system;
     private final AdminSettings settings;
-    private final AdminBackend backend;
+    private final TopicBackend backend;
     private final OpenStreams streams;
     private final TopicGateway gateway;
     private final SharedBudget requests = new SharedBudget(REQUESTS_MAX);
@@ -58,7 +58,7 @@ final class PublishRoutes extends AllDirectives {
     PublishRoutes(
             ActorSystem<?> system,
             AdminSettings settings,
-            AdminBackend backend,
+            TopicBackend backend,
             OpenStreams streams,
             TopicGateway gateway) {
         this.system = system;

@@ -53,7 +53,7 @@ final class SendRoutes extends AllDirectives {
                         RequestBody.receivers(List.of(parameters.get(TO).get(0).split(",", -1))))
                 : toAll;
         Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
-                .via(backend.send(parameters.get(NAME).get(0), options))
+                .via(backend.transfers().send(parameters.get(NAME).get(0), options))
                 .map(UploadReport::sent)
                 .recover(OpenStreams.failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))

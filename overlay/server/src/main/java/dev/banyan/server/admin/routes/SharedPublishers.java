@@ -2,7 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.Publisher;
-import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.TopicBackend;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -47,14 +47,14 @@ final class SharedPublishers {
         }
     }
 
-    private final AdminBackend backend;
+    private final TopicBackend backend;
 
     /** The least recently used first. */
     private final Map<PublishTarget, Shared> open = new LinkedHashMap<>(16, 0.75f, true);
 
     private boolean checkScheduled;
 
-    SharedPublishers(AdminBackend backend) {
+    SharedPublishers(TopicBackend backend) {
         this.backend = backend;
     }
 

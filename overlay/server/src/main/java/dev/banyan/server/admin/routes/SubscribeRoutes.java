@@ -6,9 +6,9 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SlowPolicy;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.live.core.TopicFilter;
-import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.StartPositions;
+import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.TopicLine;
 import java.time.Duration;
 import java.time.Instant;
@@ -52,7 +52,7 @@ final class SubscribeRoutes extends AllDirectives {
             "; send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true";
 
     private final ActorSystem<?> system;
-    private final AdminBackend backend;
+    private final TopicBackend backend;
     private final OpenStreams adminStreams;
     private final OpenStreams subscribers;
     private final Duration keepAlive;
@@ -67,7 +67,7 @@ final class SubscribeRoutes extends AllDirectives {
     SubscribeRoutes(
             ActorSystem<?> system,
             AdminSettings settings,
-            AdminBackend backend,
+            TopicBackend backend,
             OpenStreams streams,
             TopicGateway gateway) {
         this.system = system;

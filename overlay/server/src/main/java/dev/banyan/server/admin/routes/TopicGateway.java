@@ -15,6 +15,6 @@ public final class TopicGateway {
 
     public TopicGateway(AdminBackend backend, TopicTokens tokens) {
         this.tokens = tokens;
-        this.publishers = new SharedPublishers(backend);
+        this.publishers = new SharedPublishers(backend.topics());
     }
 }

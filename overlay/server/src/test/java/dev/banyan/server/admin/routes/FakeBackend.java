@@ -36,6 +36,8 @@ import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -77,7 +79,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /** A node that answers what it is told to, and remembers what it was asked. */
-final class FakeBackend implements AdminBackend {
+final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     static final String ID = "node-1/1700000000000/3";
     volatile boolean partitioned;
     private volatile long crossSiteLimit;
@@ -254,7 +256,7 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public List<TransferReport> transfers() {
+    public List<TransferReport> reports() {
         calls.add("transfers");
         return List.of(TRANSFER);
     }
@@ -428,7 +430,7 @@ final class FakeBackend implements AdminBackend {
     }
 
     @Override
-    public CompletionStage<List<TopicReport>> topics() {
+    public CompletionStage<List<TopicReport>> list() {
         return CompletableFuture.completedFuture(List.of(new TopicReport("news", 1, 3, 12, 400)));
     }
 
@@ -589,6 +591,16 @@ final class FakeBackend implements AdminBackend {
     }
 
     /** Refuses every command, as a node without that deployment does. */
+    @Override
+    public TransferBackend transfers() {
+        return this;
+    }
+
+    @Override
+    public TopicBackend topics() {
+        return this;
+    }
+
     @Override
     public Deployments deployments() {
         return (Deployments) Proxy.newProxyInstance(

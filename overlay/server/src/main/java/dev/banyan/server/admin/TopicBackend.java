@@ -1,0 +1,68 @@
+package dev.banyan.server.admin;
+
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.server.admin.json.TopicReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** The topics behind the admin API. Threads are as for {@link AdminBackend}. */
+public interface TopicBackend {
+    /**
+     * Returns a source that subscribes to the topic on each materialization.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
+     */
+    Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options);
+
+    /** As {@link #subscribe}, for all topics that match a pattern. */
+    Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options);
+
+    /** Returns how long the messages of a closed publisher are retained. */
+    Duration topicRetention();
+
+    /** Returns when this node's subscriptions were last interrupted, since the first call; {@link Instant#EPOCH} for never. */
+    Instant lastTopicInterruption();
+
+    /** Opens a publisher; see {@link dev.banyan.overlay.Topic#publisher(PublisherOptions, AckRequirement)}. */
+    Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement);
+
+    /** Returns the settings of this node's publishers and subscriptions. */
+    TopicSettings topicSettings();
+
+    /**
+     * Returns a flow that opens a publisher on each materialization and emits acknowledgements in order; see {@link
+     * dev.banyan.overlay.Publisher#flow}. It first waits for the required subscribers.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the topic name is invalid
+     */
+    Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement);
+
+    /** Returns the known topics, sorted by name. */
+    CompletionStage<List<TopicReport>> list();
+
+    /** Returns the stores and the durable subscribers of the group. */
+    CompletionStage<DurableReport> durableTopics();
+
+    /** Deletes a durable name of this node, and returns whether it existed. */
+    CompletionStage<Boolean> deleteDurableName(String name);
+
+    /** Whether members are cut off from the tree, so that acknowledgements omit them; fails if the node has stopped. */
+    CompletionStage<Boolean> isPartitioned();
+
+    /** Returns the maximum size of a published message. */
+    int messageBytesMax();
+}

@@ -1,0 +1,56 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.server.admin.json.Health;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+
+/** Collects the facts from which {@link Readiness} decides a node's health. Thread-safe. */
+final class HealthProbe {
+    private static final int WATCH_SECONDS = 2;
+
+    private final OverlayNode node;
+    private final GroupMember group;
+    private final Readiness readiness;
+    /** Converted once, because each conversion is retained until the node stops. */
+    private final CompletableFuture<?> ended;
+
+    HealthProbe(OverlayNode node, GroupMember group) {
+        this.node = node;
+        this.group = group;
+        this.readiness = new Readiness(node.settings().edge().isEdge());
+        this.ended = node.ended().toCompletableFuture();
+    }
+
+    /** Follows a core node's admissions to its cluster until the node stops. Call once. */
+    void watch() {
+        if (ended.isDone() || node.settings().edge().isEdge()) {
+            return;
+        }
+        node.cluster().whenComplete((cluster, failure) -> {
+            if (cluster != null) {
+                if (!readiness.hasArrived() || cluster.state() != ClusterView.State.MEMBER) {
+                    // The result of a health check must not depend on when the previous one was requested.
+                    var unused = check();
+                }
+            }
+            CompletableFuture.delayedExecutor(WATCH_SECONDS, TimeUnit.SECONDS).execute(this::watch);
+        });
+    }
+
+    CompletionStage<Health> check() {
+        // In this order, so that the other facts are no older than the admission.
+        return node.cluster()
+                .thenCompose(cluster -> group.tree().thenCombine(node.hasResponses(), (tree, responses) -> {
+                    List<String> listed = group.lifecycle().session().known().stream()
+                            .map(NodeId::name)
+                            .toList();
+                    return readiness.judge(System.nanoTime(), new Readiness.Facts(cluster, tree, listed, responses));
+                }));
+    }
+}

@@ -1,0 +1,122 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.AckRequirement;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Publisher;
+import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.Subscription;
+import dev.banyan.overlay.Topic;
+import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.TopicDelivery;
+import dev.banyan.overlay.group.GroupSettings;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.status.DurableReport;
+import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.json.TopicReport;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/** Executes the admin API's requests about topics. Thread-safe. */
+final class NodeTopics implements TopicBackend {
+    private final GroupSettings settings;
+    private final GroupMember group;
+
+    NodeTopics(GroupSettings settings, GroupMember group) {
+        this.settings = settings;
+        this.group = group;
+    }
+
+    @Override
+    public Source<Delivery<byte[]>, Subscription> subscribe(String topic, ListenOptions options) {
+        return group.topic(topic, TopicCodec.bytes()).subscribe(options);
+    }
+
+    @Override
+    public Source<TopicDelivery<byte[]>, Subscription> subscribeMatching(String pattern, ListenOptions options) {
+        return group.topics(pattern, TopicCodec.bytes()).subscribe(options);
+    }
+
+    @Override
+    public Duration topicRetention() {
+        return settings.live().retain();
+    }
+
+    @Override
+    public Instant lastTopicInterruption() {
+        return group.lastTopicInterruption();
+    }
+
+    @Override
+    public Publisher<byte[]> publisher(String topic, PublisherOptions options, AckRequirement requirement) {
+        return group.topic(topic, TopicCodec.bytes()).publisher(options, requirement);
+    }
+
+    @Override
+    public TopicSettings topicSettings() {
+        return settings.topic();
+    }
+
+    @Override
+    public Flow<byte[], Receipt, NotUsed> publish(String topic, PublisherOptions options, AckRequirement requirement) {
+        Topic<byte[]> open = group.topic(topic, TopicCodec.bytes());
+        return Flow.<byte[], Receipt, NotUsed>fromMaterializer(
+                        (materializer, attributes) -> published(open, options, requirement))
+                .mapMaterializedValue(opened -> NotUsed.getInstance());
+    }
+
+    private Flow<byte[], Receipt, NotUsed> published(
+            Topic<byte[]> topic, PublisherOptions options, AckRequirement requirement) {
+        try {
+            Publisher<byte[]> publisher = topic.publisher(options, requirement);
+            CompletionStage<?> subscribed = publisher.awaitSubscribers(
+                    requirement.minMembers(),
+                    options.timeout().orElse(topicSettings().receiptTimeout()));
+            return requirement.minMembers() == 0
+                    ? publisher.flow()
+                    : Flow.<byte[]>create()
+                            .mapAsync(1, value -> subscribed.thenApply(done -> value))
+                            .via(publisher.flow());
+        } catch (OverlayException e) {
+            return Flow.fromSinkAndSource(Sink.cancelled(), Source.failed(e));
+        }
+    }
+
+    @Override
+    public CompletionStage<DurableReport> durableTopics() {
+        return group.durableTopics().report(group.memberNames());
+    }
+
+    @Override
+    public CompletionStage<Boolean> deleteDurableName(String name) {
+        return group.deleteDurableName(name);
+    }
+
+    @Override
+    public CompletionStage<List<TopicReport>> list() {
+        return group.topics()
+                .thenApply(topics -> topics.stream()
+                        .map(t -> new TopicReport(
+                                t.topic(), t.publishers(), t.subscribers(), t.messages(), t.behindBytes()))
+                        .toList());
+    }
+
+    @Override
+    public CompletionStage<Boolean> isPartitioned() {
+        return group.isPartitioned();
+    }
+
+    @Override
+    public int messageBytesMax() {
+        return settings.topic().messageBytesMax();
+    }
+}

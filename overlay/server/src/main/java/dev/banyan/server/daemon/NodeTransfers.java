@@ -1,0 +1,217 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.GatheredAnswers;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.ReleaseVersion;
+import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.TransferStatus;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.listener.ListenerThreads;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.server.admin.TransferBackend;
+import dev.banyan.server.admin.json.CrossSite;
+import dev.banyan.server.admin.json.HookLine;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.TransferLinks;
+import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.admin.json.TransferReport;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
+
+/** Executes the admin API's requests about transfers, releases and downloads. Thread-safe. */
+final class NodeTransfers implements TransferBackend {
+    private final String nodeName;
+    private final GroupMember group;
+    private final SubmittedTransfers sent;
+
+    NodeTransfers(OverlayNode node, GroupMember group) {
+        this.nodeName = node.name();
+        this.group = group;
+        this.sent = new SubmittedTransfers(
+                nodeName, group, node.settings().group().directory().endedMax());
+    }
+
+    @Override
+    public CompletionStage<TransferLinks> links(String id) {
+        return group.surveyTraffic(id).thenApply(survey -> TransferLinks.of(survey.traffic(), survey.sites()));
+    }
+
+    @Override
+    public List<TransferReport> reports() {
+        return group.transfers().stream().map(this::transfer).toList();
+    }
+
+    private TransferReport transfer(TransferStatus t) {
+        return new TransferReport(
+                t.id(),
+                t.source(),
+                t.fileName(),
+                t.fileBytes(),
+                t.verifiedBytes(),
+                t.resumedBytes(),
+                t.state().name(),
+                t.bytesReceived(),
+                t.duplicateBytes(),
+                t.rejectedChunks(),
+                t.bytesSent(),
+                t.limitBitsPerSecond(),
+                t.links(),
+                JsonNumbers.millis(t.longestStall()),
+                t.detail(),
+                t.outcome().map(Enum::name).orElse(null),
+                t.receivers()
+                        .map(r -> new TransferReport.Receivers(
+                                r.members(),
+                                r.verified(),
+                                r.failed(),
+                                r.verifiedBytes(),
+                                r.hooks().running(),
+                                r.hooks().failed()))
+                        .orElse(null),
+                t.isDirectory(),
+                t.growing(),
+                // The manifest of a sent directory is never empty.
+                t.isDirectory() && t.fileBytes() == 0,
+                t.hook().map(HookLine::of).orElse(null),
+                group.savings(t.id()).orElse(Savings.NONE));
+    }
+
+    @Override
+    public Optional<TransferMembers> members(String id) {
+        TransferId transfer = TransferId.parse(id);
+        return group.history()
+                .transfer(transfer)
+                .map(status -> new TransferMembers(
+                        transfer(status),
+                        status.source().equals(nodeName)
+                                ? group.history().recipients(transfer).stream()
+                                        .map(r -> new TransferMembers.Member(
+                                                r.member(),
+                                                r.state().name(),
+                                                r.verifiedBytes(),
+                                                r.detail(),
+                                                r.hook().map(HookLine::of).orElse(null)))
+                                        .toList()
+                                : List.of(self(status)),
+                        CrossSite.ifSeveral(group.sites())));
+    }
+
+    private TransferMembers.Member self(TransferStatus status) {
+        String state = status.outcome()
+                .map(outcome -> outcome == TransferStatus.Outcome.COMPLETE ? "VERIFIED" : outcome.name())
+                .orElse("RECEIVING");
+        return new TransferMembers.Member(
+                nodeName,
+                state,
+                status.verifiedBytes(),
+                status.detail(),
+                status.hook().map(HookLine::of).orElse(null));
+    }
+
+    @Override
+    public SendReport send(Path file, Optional<String> name, SendOptions options) {
+        return sent.remember(
+                group.sender().sendWithWarnings(file, name, options),
+                file.toString(),
+                name.orElse(String.valueOf(file.getFileName())),
+                options);
+    }
+
+    @Override
+    public Flow<ByteString, SendReport, NotUsed> send(String fileName, SendOptions options) {
+        return Flow.<ByteString>create()
+                .prefixAndTail(0)
+                .mapAsync(
+                        1,
+                        // The call can wait for the node to attach, which needs the stream's dispatcher too.
+                        all -> CompletableFuture.completedFuture(all.second())
+                                .thenComposeAsync(
+                                        content -> group.send(
+                                                fileName,
+                                                content,
+                                                options,
+                                                started ->
+                                                        sent.remember(started, "uploaded content", fileName, options)),
+                                        ListenerThreads.POOL)
+                                .thenApply(whole -> sent.report(whole.id()).orElseThrow()));
+    }
+
+    @Override
+    public CompletionStage<GatheredAnswers<List<ReleaseVersion>>> releases(Optional<String> directory) {
+        return group.releases(directory);
+    }
+
+    @Override
+    public CompletionStage<SendReport> rollback(String directory, Optional<String> version, SendOptions options) {
+        return group.rollback(directory, version, options)
+                .thenApply(transfer -> sent.remember(transfer, "a rollback of " + directory, directory, options));
+    }
+
+    @Override
+    public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
+        return group.downloads().fetch(uri, options, output);
+    }
+
+    @Override
+    public CompletionStage<SendReport> preload(URI uri, FetchOptions options, SendOptions to, int members) {
+        return (members == 0 ? CompletableFuture.completedFuture(to) : toAny(to, members))
+                .thenCompose(chosen -> group.preload(uri, options, chosen))
+                .thenApply(transfer -> {
+                    String name = group.history()
+                            .transfer(TransferId.parse(transfer.id()))
+                            .map(TransferStatus::fileName)
+                            .orElse(String.valueOf(uri.getHost()));
+                    return sent.remember(transfer, name + " from " + uri.getHost(), name, to);
+                });
+    }
+
+    private CompletionStage<SendOptions> toAny(SendOptions to, int members) {
+        return group.survey().thenApply(survey -> {
+            // A member that is too busy to respond can still receive content.
+            List<String> others = new ArrayList<>(survey.silent());
+            survey.members().forEach(member -> others.add(member.name()));
+            others.remove(nodeName);
+            if (others.isEmpty()) {
+                throw new OverlayException("this node is the only known member of its group");
+            }
+            if (!to.receivers().isEmpty()) {
+                others.retainAll(Set.copyOf(group.resolve(to.receivers())));
+            }
+            if (others.isEmpty()) {
+                return to; // Only this node matches; the transfer is refused with that cause.
+            }
+            Collections.shuffle(others);
+            return to.withReceivers(others.subList(0, Math.min(members, others.size())));
+        });
+    }
+
+    @Override
+    public Optional<SendReport> sent(String id) {
+        return sent.report(id);
+    }
+
+    @Override
+    public Optional<SendReport> limit(String id, long bitsPerSecond) {
+        return sent.limit(id, bitsPerSecond);
+    }
+
+    @Override
+    public Optional<SendReport> cancel(String id) {
+        return sent.cancel(id);
+    }
+}

@@ -1,0 +1,93 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.NodeRole;
+import dev.banyan.overlay.TreeSurvey;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.server.admin.json.TreeReport;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Builds the admin API's report of a group's tree. Any thread. */
+final class TreeReports {
+    private TreeReports() {}
+
+    /** Queries all members. */
+    static CompletionStage<TreeReport> survey(GroupMember group) {
+        group.unreachable().observeTable();
+        return group.survey().thenApply(survey -> report(group, survey));
+    }
+
+    private static TreeReport report(GroupMember group, TreeSurvey survey) {
+        Map<String, TreeSurvey.Member> members = new TreeMap<>();
+        survey.members().forEach(member -> members.put(member.name(), member));
+        List<TreeReport.Node> nodes = new ArrayList<>();
+        Map<String, NodeRole> roles = group.roles();
+        Map<String, String> sites = group.sites();
+        survey.members()
+                .forEach(member -> nodes.add(nodeOf(
+                        member,
+                        depth(member, members),
+                        roles.get(member.name()),
+                        sites.getOrDefault(member.name(), ""))));
+        nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
+                .thenComparing(TreeReport.Node::depth)
+                .thenComparing(TreeReport.Node::name));
+        List<TreeReport.Lost> gone = group.unreachable().all().stream()
+                .filter(member -> !members.containsKey(member.name()))
+                .filter(member -> !survey.silent().contains(member.name()))
+                .map(member -> new TreeReport.Lost(member.name(), member.since()))
+                .toList();
+        return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
+    }
+
+    /** Counts the links up to an attached root; -1 if the ancestors lead to none. */
+    private static int depth(TreeSurvey.Member member, Map<String, TreeSurvey.Member> members) {
+        TreeSurvey.Member at = member;
+        for (int depth = 0; depth <= members.size(); depth++) {
+            if (at.parent().isEmpty()) {
+                return at.attached() ? depth : -1;
+            }
+            at = members.get(at.parent().get());
+            if (at == null) {
+                return -1;
+            }
+        }
+        return -1;
+    }
+
+    private static TreeReport.Node nodeOf(TreeSurvey.Member member, int depth, @Nullable NodeRole role, String site) {
+        List<TreeReport.Link> links = member.neighbours().stream()
+                .map(n -> new TreeReport.Link(
+                        n.name(),
+                        n.child() ? "CHILD" : "PARENT",
+                        JsonNumbers.millis(n.rtt()),
+                        n.bytesSent(),
+                        n.bytesReceived()))
+                .toList();
+        return new TreeReport.Node(
+                member.name(),
+                member.parent().orElse(null),
+                member.neighbours().stream()
+                        .filter(TreeSurvey.Neighbour::child)
+                        .map(TreeSurvey.Neighbour::name)
+                        .toList(),
+                depth,
+                member.neighbours().stream()
+                        .filter(n -> !n.child())
+                        .findFirst()
+                        .map(n -> JsonNumbers.millis(n.rtt()))
+                        .orElse(0.0),
+                member.attached(),
+                JsonNumbers.orNull(member.coordinateErrorP50()),
+                member.fanOut(),
+                links,
+                role == null ? null : role.text(),
+                site.isEmpty() ? null : site);
+    }
+}

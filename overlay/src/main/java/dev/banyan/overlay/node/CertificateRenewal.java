@@ -1,0 +1,71 @@
+package dev.banyan.overlay.node;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.enrol.Declaration;
+import dev.banyan.overlay.enrol.EnrolResponse;
+import dev.banyan.overlay.enrol.IssuerLocation;
+import dev.banyan.overlay.enrol.Renewal;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.records.core.DurableRecord;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.security.Proof;
+import java.util.Optional;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Renews a node's certificate at the issuer and puts it to use. Does nothing on a node that cannot renew. Thread-safe. */
+final class CertificateRenewal {
+    private static final Logger LOG = LoggerFactory.getLogger(CertificateRenewal.class);
+
+    private final String self;
+    private final Optional<NodeTls> tls;
+    private final Optional<Renewal> renewal;
+    private final Declaration declaration;
+
+    CertificateRenewal(NodeTrust.Wiring wiring) {
+        NodeSettings settings = wiring.settings();
+        this.self = settings.name();
+        this.tls = wiring.tls();
+        this.renewal = wiring.credentials().flatMap(NodeCredentials::renewal);
+        this.declaration = Declaration.of(
+                wiring.linkAddress(),
+                settings.hook().from(),
+                settings.sources().from(),
+                settings.deploy().from());
+    }
+
+    /** The state of renewal; empty if the node knows no issuer. */
+    Optional<Renewal.Status> status() {
+        return renewal.flatMap(own -> own.status(tls.orElseThrow().signer().certificate()));
+    }
+
+    /** Blocks while it waits for the issuer. */
+    void renewIfDue(NodeCredentials own) {
+        if (renewal.isPresent()
+                && renewal.get().poll(own.tls().signer(), own.watch().files(), declaration)) {
+            try {
+                own.watch().reload();
+            } catch (ConfigException e) {
+                LOG.error("node {} cannot use its renewed certificate: {}", self, e.getMessage());
+            }
+        }
+    }
+
+    /** Sends further requests to the issuer in this process. */
+    void useLocalIssuer(Function<byte[], EnrolResponse> issuer) {
+        renewal.ifPresent(own -> own.useLocal(issuer));
+    }
+
+    /** Applies a record that contains an {@link IssuerLocation}. */
+    void issuerAnnounced(DurableRecord record) {
+        renewal.ifPresent(own -> own.announced(
+                IssuerLocation.decode(record.body()),
+                Proof.decode(record.proof()).signer(),
+                tls.orElseThrow().signer().certificate()));
+    }
+
+    void stop() {
+        renewal.ifPresent(Renewal::stop);
+    }
+}

@@ -1,0 +1,141 @@
+package dev.banyan.overlay.node;
+
+import dev.banyan.overlay.enrol.IssuerLocation;
+import dev.banyan.overlay.enrol.Renewal;
+import dev.banyan.overlay.link.OfferedLink;
+import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.node.control.StateDirectory;
+import dev.banyan.overlay.records.RecordVisits;
+import dev.banyan.overlay.records.RevocationPaths;
+import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Reconciles a node's durable records with nodes outside its tree links, mainly the issuer and the core nodes. Thread-safe. */
+final class RecordExchange {
+    /** For a node that all {@link RevocationPaths} have missed. Each pull costs a core node one handshake. */
+    private static final Duration PULL_EVERY = Duration.ofMinutes(5);
+
+    private static final int CATCH_UP_PEERS_MAX = 4;
+    private static final int CONFIRMATION_PEERS_MAX = 16;
+
+    private final NodeTrust.Wiring wiring;
+    private final RecordVisits visits;
+    private volatile List<String> knownCores;
+    private volatile long pullNanos = nextPullNanos();
+
+    RecordExchange(NodeTrust.Wiring wiring, RecordVisits visits) {
+        this.wiring = wiring;
+        this.visits = visits;
+        this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
+    }
+
+    private static long nextPullNanos() {
+        return System.nanoTime() + ThreadLocalRandom.current().nextLong(PULL_EVERY.toNanos() / 2, PULL_EVERY.toNanos());
+    }
+
+    /** Reconciles records with the node at a link address, in the background. */
+    void visit(String address) {
+        if (!address.equals(wiring.linkAddress())) {
+            var unused = visits.visit(address);
+        }
+    }
+
+    void offered(OfferedLink visit) {
+        visits.offered(visit);
+    }
+
+    /** Learns the revocations that were issued while the node was down. Call before it joins a group. Blocks for at most one handshake timeout. */
+    void catchUp() {
+        if (wiring.credentials().isEmpty()) {
+            return;
+        }
+        visitAnchors()
+                .completeOnTimeout(
+                        false, wiring.settings().link().handshakeTimeout().toMillis(), TimeUnit.MILLISECONDS)
+                .join();
+    }
+
+    /** Visits the first few {@link #anchors}, and completes with whether any has responded. */
+    CompletableFuture<Boolean> visitAnchors() {
+        return anchors().stream()
+                .limit(CATCH_UP_PEERS_MAX)
+                .map(address -> visits.visit(address)
+                        .thenApply(outcome -> outcome.peer().isPresent()))
+                .reduce(
+                        CompletableFuture.completedFuture(false),
+                        (one, other) -> one.thenCombine(other, Boolean::logicalOr));
+    }
+
+    /** The link addresses of the issuer and of core nodes. */
+    private List<String> anchors() {
+        return Stream.of(
+                        wiring.credentials()
+                                .flatMap(NodeCredentials::renewal)
+                                .flatMap(Renewal::issuer)
+                                .map(IssuerLocation::addresses)
+                                .orElse(List.of()),
+                        knownCores,
+                        wiring.settings().edge().seeds())
+                .flatMap(List::stream)
+                .filter(address -> !address.equals(wiring.linkAddress()))
+                .distinct()
+                .toList();
+    }
+
+    /** The link addresses to which an edge node keeps standby links; see {@link RevocationPaths#standby}. */
+    Set<String> standbyAddresses() {
+        return wiring.paths()
+                .flatMap(group -> group.standby(!wiring.linkAddress().isEmpty(), anchors()).stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Makes the next {@link #maintain} pull records. */
+    void pullSoon() {
+        pullNanos = System.nanoTime();
+    }
+
+    /** Stores the addresses of the core nodes, and pulls records from a random anchor if that is due. Blocking. */
+    void maintain() {
+        rememberCores();
+        if (System.nanoTime() - pullNanos >= 0) {
+            pullNanos = nextPullNanos();
+            List<String> anchors = anchors();
+            if (!anchors.isEmpty()) {
+                var unused =
+                        visits.visit(anchors.get(ThreadLocalRandom.current().nextInt(anchors.size())));
+            }
+        }
+    }
+
+    private void rememberCores() {
+        List<String> others = wiring.cores().stream()
+                .filter(core -> !core.name().equals(wiring.settings().name()))
+                .map(CoreCluster.Core::linkAddress)
+                .toList();
+        if (!others.isEmpty() && !others.equals(knownCores)) {
+            knownCores = others;
+            wiring.state().ifPresent(directory -> directory.rememberCores(others));
+        }
+    }
+
+    /** Confirms stored revocations by visiting other nodes, if they cannot dial this one. */
+    void confirmIfUndialable() {
+        if (wiring.linkAddress().isEmpty()) {
+            var unused = visitAnchors().thenAccept(responded -> {
+                if (!responded) {
+                    wiring.paths()
+                            .flatMap(RevocationPaths::peers)
+                            .distinct()
+                            .limit(CONFIRMATION_PEERS_MAX)
+                            .forEach(this::visit);
+                }
+            });
+        }
+    }
+}

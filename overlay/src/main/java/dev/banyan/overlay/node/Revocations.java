@@ -1,0 +1,181 @@
+package dev.banyan.overlay.node;
+
+import dev.banyan.overlay.ClusterView;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.records.RecordService;
+import dev.banyan.overlay.records.RecordSignatures;
+import dev.banyan.overlay.records.RecordVisits;
+import dev.banyan.overlay.records.RevocationPaths;
+import dev.banyan.overlay.records.RevocationSweep;
+import dev.banyan.overlay.records.RevocationSweep.Target;
+import dev.banyan.overlay.records.core.DurableRecord;
+import dev.banyan.overlay.records.core.RecordStamp;
+import dev.banyan.overlay.security.Revocation;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Spreads revocations to all known nodes, and tracks their confirmations. Thread-safe. */
+public final class Revocations {
+    /**
+     * How far a revocation has spread.
+     *
+     * @param unsupported running nodes of earlier releases, which cannot enforce it
+     */
+    public record Spread(Revocation revocation, RevocationSweep.Progress progress, List<String> unsupported) {
+        private Spread withUnconfirmed(String name) {
+            return new Spread(revocation, progress.withUnconfirmed(name), unsupported);
+        }
+    }
+
+    private static final int SWEEPS_MAX = 32;
+
+    private final NodeTrust.Wiring wiring;
+    private final String self;
+    private final RecordService records;
+    private final RecordVisits visits;
+    private final RecordExchange exchange;
+    /** By the digest of the record, oldest first; guarded by itself. */
+    private final Map<String, RevocationSweep> sweeps = new LinkedHashMap<>();
+
+    private volatile Supplier<List<Target>> enrolled = List::of;
+
+    Revocations(NodeTrust.Wiring wiring, RecordService records, RecordVisits visits, RecordExchange exchange) {
+        this.wiring = wiring;
+        this.self = wiring.settings().name();
+        this.records = records;
+        this.visits = visits;
+        this.exchange = exchange;
+    }
+
+    /** Adds the issuer's enrolled nodes to the targets. */
+    void includeEnrolled(Supplier<List<Target>> nodes) {
+        enrolled = nodes;
+    }
+
+    /**
+     * Stores and enforces a signed revocation, and takes it to all known nodes that have not confirmed it. Call it repeatedly to follow the progress.
+     *
+     * @return fails with an {@link OverlayException} if the record is not a revocation by a trusted CA
+     */
+    public CompletionStage<Spread> revoke(DurableRecord record) {
+        Revocation revocation = RecordSignatures.revocationIn(record).orElse(null);
+        if (revocation == null || revocation.name().equalsIgnoreCase(self)) {
+            return CompletableFuture.failedStage(new OverlayException(
+                    revocation == null
+                            ? "the record is not a revocation"
+                            : "node " + self + " cannot revoke itself; run the command on another node"));
+        }
+        RevocationSweep sweep = sweepOf(record);
+        boolean isNew = wiring.tls()
+                .filter(own -> !own.trust().revocationsOf(revocation.name()).contains(revocation))
+                .isPresent();
+        CompletableFuture<Boolean> submitted = records.submit(record);
+        // The service runs requests in order, so this one sees the result of the write.
+        CompletableFuture<Boolean> unsaved = records.isUnsaved(record.id());
+        CompletableFuture<Spread> spread = submitted.thenCombine(wiring.view().get(), (valid, cluster) -> {
+            if (!valid) {
+                throw new OverlayException("the revocation is not signed by a CA in banyan.security.trusted of node "
+                        + self + "; use the cluster's CA");
+            }
+            if (isNew && wiring.settings().edge().isEdge()) {
+                // An edge node's targets lack the core nodes outside its groups.
+                var unused = exchange.visitAnchors();
+            }
+            return new Spread(
+                    revocation, sweep.advance(targets(revocation), visits::visit), unsupported(cluster, revocation));
+        });
+        return spread.thenCombine(unsaved, (others, failed) -> failed ? others.withUnconfirmed(self) : others);
+    }
+
+    /** Spreads a new revocation if the tree may be unable to. */
+    void received(DurableRecord record, Revocation revocation, boolean cutsTree) {
+        // A root has no parent that could take the revocation past it.
+        if (cutsTree || wiring.paths().anyMatch(group -> isMember(revocation, group) && group.isSentinel())) {
+            sweepOf(record).advance(targets(revocation), visits::visit);
+        }
+    }
+
+    /** Excludes replacements, which can occur for a whole fleet at once. */
+    private static boolean isMember(Revocation revocation, RevocationPaths group) {
+        return !revocation.replaced()
+                && group.members().stream().anyMatch(member -> member.name().equalsIgnoreCase(revocation.name()));
+    }
+
+    /** Counts the records that a peer holds as confirmed. */
+    void held(String peer, Predicate<RecordStamp> which) {
+        synchronized (sweeps) {
+            sweeps.values().forEach(sweep -> sweep.held(peer, which));
+        }
+    }
+
+    private RevocationSweep sweepOf(DurableRecord record) {
+        synchronized (sweeps) {
+            RevocationSweep sweep =
+                    sweeps.computeIfAbsent(record.stamp().digest(), digest -> new RevocationSweep(record.stamp()));
+            if (sweeps.size() > SWEEPS_MAX) {
+                sweeps.remove(sweeps.keySet().iterator().next());
+            }
+            return sweep;
+        }
+    }
+
+    private Collection<Target> targets(Revocation revocation) {
+        Map<String, Target> targets = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+        enrolled.get().forEach(node -> targets.put(node.name(), node));
+        wiring.cores()
+                .forEach(core ->
+                        targets.put(core.name(), new Target(core.name(), Optional.of(core.linkAddress()), false)));
+        for (GroupMember group : wiring.groups()) {
+            for (NodeId member : group.memberIds()) {
+                Optional<String> address = member.isDialable()
+                        ? group.linkAddressOf(member)
+                                .or(() -> Optional.ofNullable(targets.get(member.name()))
+                                        .flatMap(Target::address))
+                        : Optional.empty();
+                targets.put(member.name(), new Target(member.name(), address, true));
+            }
+        }
+        targets.remove(self);
+        targets.remove(revocation.name());
+        // Members that were revoked earlier stay in the member list for a minute.
+        targets.values().removeIf(target -> isRevoked(target.name()));
+        return targets.values();
+    }
+
+    private boolean isRevoked(String name) {
+        return wiring.tls().orElseThrow().trust().revocationsOf(name).stream()
+                        .anyMatch(revocation -> !revocation.replaced() && !hasRestartedSince(name, revocation.at()))
+                && enrolled.get().stream().noneMatch(node -> node.name().equalsIgnoreCase(name));
+    }
+
+    private boolean hasRestartedSince(String name, Instant time) {
+        return wiring.groups().stream()
+                .flatMap(group -> group.memberIds().stream())
+                .anyMatch(member -> member.name().equalsIgnoreCase(name) && member.incarnation() > time.toEpochMilli());
+    }
+
+    /** Recognizes the core nodes of earlier releases by their missing link address. */
+    private List<String> unsupported(ClusterView cluster, Revocation revocation) {
+        Set<String> current =
+                wiring.cores().stream().map(CoreCluster.Core::name).collect(Collectors.toSet());
+        return cluster.members().stream()
+                .filter(member -> member.reachable() && !current.contains(member.name()))
+                .map(member -> member.name().isEmpty() ? member.address() : member.name())
+                .filter(name -> !name.equals(self) && !name.equalsIgnoreCase(revocation.name()) && !isRevoked(name))
+                .toList();
+    }
+}
