@@ -1,6 +1,7 @@
 package dev.banyan.bench.demo;
 
 import com.typesafe.config.ConfigFactory;
+import dev.banyan.bench.live.ShutdownHook;
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.server.cli.text.Format;
@@ -79,13 +80,11 @@ public final class Demo {
         Workspace workspace = Workspace.create(options.directory(), options.keep());
         Fleet fleet = new Fleet(starter);
         Thread player = Thread.currentThread();
-        Thread onExit = new Thread(() -> cleanUp(player, workspace, fleet), "demo-exit");
-        Runtime.getRuntime().addShutdownHook(onExit);
-        try (workspace;
+        ShutdownHook onExit = new ShutdownHook("demo-exit", () -> cleanUp(player, workspace, fleet));
+        try (onExit;
+                workspace;
                 fleet) {
             return playWithStreams(fleet, workspace);
-        } finally {
-            forget(onExit);
         }
     }
 
@@ -240,14 +239,6 @@ public final class Demo {
             workspace.close();
         } catch (DemoException e) {
             return;
-        }
-    }
-
-    private static void forget(Thread onExit) {
-        try {
-            Runtime.getRuntime().removeShutdownHook(onExit);
-        } catch (IllegalStateException e) {
-            return; // the JVM is ending: the hook runs
         }
     }
 }

@@ -1,33 +1,27 @@
 package dev.banyan.bench.demo;
 
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.RunDirectory;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.io.OutputStream;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import org.jspecify.annotations.Nullable;
 
 /** The directory of one run of the demo: a directory per receiver, all of it removed at the end. */
 final class Workspace implements AutoCloseable {
-    /** Nodes may still put a file into a directory that is being removed. */
-    private static final int REMOVE_ATTEMPTS = 10;
     /** Free space wanted beyond the copies, so that the demo does not fill the disk of a working machine. */
     private static final long MARGIN_BYTES = 256 * 1024 * 1024;
 
     private static final int WRITE_BYTES = 1024 * 1024;
 
-    private final Path root;
-    private final boolean keep;
+    private final RunDirectory directory;
 
-    private Workspace(Path root, boolean keep) {
-        this.root = root;
-        this.keep = keep;
+    private Workspace(RunDirectory directory) {
+        this.directory = directory;
     }
 
     /**
@@ -39,8 +33,9 @@ final class Workspace implements AutoCloseable {
     static Workspace create(Path parent, boolean keep) {
         try {
             Files.createDirectories(parent);
-            return new Workspace(
-                    Files.createTempDirectory(parent, "banyan-demo-").toRealPath(), keep);
+            return new Workspace(new RunDirectory(parent, "demo", keep, List.of()));
+        } catch (BenchException e) {
+            throw new DemoException(String.valueOf(e.getMessage()), e);
         } catch (IOException e) {
             throw new DemoException(
                     "cannot create a directory in " + parent + " (" + e + "); specify another with --dir", e);
@@ -69,21 +64,21 @@ final class Workspace implements AutoCloseable {
     }
 
     Path root() {
-        return root;
+        return directory.root();
     }
 
     /** The directory of one receiver, made now. */
     Path directoryOf(String node) {
         try {
-            return Files.createDirectory(root.resolve(node));
+            return Files.createDirectory(root().resolve(node));
         } catch (IOException e) {
-            throw new DemoException("cannot create a directory for " + node + " in " + root + " (" + e + ")", e);
+            throw new DemoException("cannot create a directory for " + node + " in " + root() + " (" + e + ")", e);
         }
     }
 
     /** A file of random bytes, the same for the same seed. */
     Path generate(long bytes, long seed) {
-        Path file = root.resolve("random.bin");
+        Path file = root().resolve("random.bin");
         RandomGenerator random = new SplittableRandom(seed);
         byte[] block = new byte[WRITE_BYTES];
         try (OutputStream out = Files.newOutputStream(file)) {
@@ -100,20 +95,10 @@ final class Workspace implements AutoCloseable {
     /** Removes everything, unless it is to be kept; more than once does no harm. */
     @Override
     public void close() {
-        if (!keep) {
-            remove();
-        }
-    }
-
-    private void remove() {
-        for (int attempt = 1; Files.exists(root); attempt++) {
-            try {
-                Files.walkFileTree(root, new Remover());
-            } catch (IOException e) {
-                if (attempt == REMOVE_ATTEMPTS) {
-                    throw new DemoException("cannot remove " + root + " (" + e + "); remove it manually", e);
-                }
-            }
+        try {
+            directory.closeAndVerify();
+        } catch (BenchException e) {
+            throw new DemoException(String.valueOf(e.getMessage()), e);
         }
     }
 
@@ -123,28 +108,5 @@ final class Workspace implements AutoCloseable {
 
     private static long saturatedAdd(long a, long b) {
         return a > Long.MAX_VALUE - b ? Long.MAX_VALUE : a + b;
-    }
-
-    /** Does not mind what is gone already: nodes rename and remove files of their own. */
-    private static final class Remover extends SimpleFileVisitor<Path> {
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            Files.deleteIfExists(file);
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFileFailed(Path file, IOException error) throws IOException {
-            if (error instanceof NoSuchFileException) {
-                return FileVisitResult.CONTINUE;
-            }
-            throw error;
-        }
-
-        @Override
-        public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException error) throws IOException {
-            Files.deleteIfExists(directory);
-            return FileVisitResult.CONTINUE;
-        }
     }
 }

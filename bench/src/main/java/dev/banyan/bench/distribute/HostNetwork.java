@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.live.ShutdownHook;
 import dev.banyan.tree.config.BitRate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +43,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private final long pid = ProcessHandle.current().pid();
     private final String hub = PREFIX + pid + "-switch";
     private final List<String> hosts = new ArrayList<>();
-    private final Thread onExit = new Thread(this::remove, "network-end");
+    private final ShutdownHook onExit = new ShutdownHook("network-end", this::remove);
 
     /**
      * Makes the network.
@@ -70,7 +71,6 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
 
     private HostNetwork(
             int count, IntFunction<List<List<String>>> up, IntFunction<List<List<String>>> down, String required) {
-        Runtime.getRuntime().addShutdownHook(onExit);
         try {
             removeLeftOvers();
             make(count, up, down);
@@ -228,10 +228,6 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     @Override
     public void close() {
         remove();
-        try {
-            Runtime.getRuntime().removeShutdownHook(onExit);
-        } catch (IllegalStateException e) {
-            return; // the JVM is ending: the hook runs
-        }
+        onExit.close();
     }
 }

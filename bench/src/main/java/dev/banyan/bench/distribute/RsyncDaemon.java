@@ -1,11 +1,10 @@
 package dev.banyan.bench.distribute;
 
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.ChildProcess;
 import dev.banyan.bench.live.Loopback;
 import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
 import dev.banyan.bench.live.Shell;
-import dev.banyan.bench.live.Tether;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,14 +20,13 @@ final class RsyncDaemon implements AutoCloseable {
 
     private final BenchHosts network;
     private final String url;
-    private final Path log;
-    private final Process process;
+    private final ChildProcess process;
 
     RsyncDaemon(BenchHosts network, Path jar, Path scratch) throws IOException {
         this.network = network;
         int port = Loopback.freePort();
         url = "rsync://" + network.address(0) + ":" + port + "/app/" + jar.getFileName();
-        log = scratch.resolve("rsync.log");
+        Path log = scratch.resolve("rsync.log");
         Path config = Files.writeString(scratch.resolve("rsyncd.conf"), """
                 address = %s
                 port = %s
@@ -40,26 +38,19 @@ final class RsyncDaemon implements AutoCloseable {
                 path = %s
                 """.formatted(
                         network.address(0), port, log, Files.getAttribute(jar, "unix:uid"), jar.getParent()));
-        process = new ProcessBuilder(
-                        Tether.endsWithThisProcess(command(0, "--daemon", "--no-detach", "--config=" + config)))
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-                .start();
+        process = ChildProcess.start(
+                "the rsync daemon", command(0, "--daemon", "--no-detach", "--config=" + config), log);
     }
 
-    void awaitReady() {
-        long deadlineNanos = System.nanoTime() + Crew.PATIENCE.toNanos();
-        while (true) {
+    void awaitReady() throws IOException {
+        process.awaitReady(Crew.PATIENCE, POLL_INTERVAL, () -> {
             try {
                 run(0, "--list-only", url);
-                return;
+                return true;
             } catch (BenchException e) {
-                if (!process.isAlive() || System.nanoTime() > deadlineNanos) {
-                    throw new BenchException("the rsync daemon did not start" + PartProcess.wordsOf(log), e);
-                }
-                Pause.of(POLL_INTERVAL);
+                return false;
             }
-        }
+        });
     }
 
     /** Updates all copies at once, each from its member's host. */
@@ -84,6 +75,6 @@ final class RsyncDaemon implements AutoCloseable {
 
     @Override
     public void close() {
-        Tether.end(process);
+        process.close();
     }
 }

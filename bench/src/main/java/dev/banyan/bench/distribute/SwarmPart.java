@@ -1,6 +1,7 @@
 package dev.banyan.bench.distribute;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.live.ChildProcess;
 import dev.banyan.bench.live.Part;
 import dev.banyan.bench.live.Pause;
 import dev.banyan.bench.live.Wire;
@@ -11,8 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 public final class SwarmPart implements Part {
     private static final String COMMAND = "aria2c";
     private static final long SEED_SECONDS = 30;
-    private static final long STOP_SECONDS = 10;
     private static final Duration LOOK_EVERY = Duration.ofMillis(5);
     /**
      * When it has all, aria2c runs a command with its number of the download, the number of files, and the path: touch makes files of the
@@ -35,7 +33,7 @@ public final class SwarmPart implements Part {
 
     private static final String LOG = "aria2c.log";
 
-    private @Nullable Process peer;
+    private @Nullable ChildProcess peer;
     private @Nullable Tracker tracker;
     private Path directory = Path.of(".");
 
@@ -103,10 +101,7 @@ public final class SwarmPart implements Part {
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(directory.resolve(LOG).toFile());
-        builder.environment()
-                .keySet()
-                .removeIf(name -> name.toLowerCase(Locale.ROOT).endsWith("_proxy"));
-        peer = builder.start();
+        peer = new ChildProcess(COMMAND, ChildProcess.withoutProxies(builder));
     }
 
     private String log() throws IOException {
@@ -115,7 +110,7 @@ public final class SwarmPart implements Part {
 
     private void awaitMark() throws IOException {
         while (!Files.exists(directory.resolve(MARK))) {
-            Process running = peer;
+            ChildProcess running = peer;
             if (running == null || !running.isAlive()) {
                 throw new IOException(COMMAND + " exited before it had received the file: " + log());
             }
@@ -123,10 +118,10 @@ public final class SwarmPart implements Part {
         }
     }
 
-    private void stop() throws InterruptedException {
-        Process running = peer;
+    private void stop() {
+        ChildProcess running = peer;
         if (running != null) {
-            running.destroyForcibly().waitFor(STOP_SECONDS, TimeUnit.SECONDS);
+            running.close();
             peer = null;
         }
         Tracker meeting = tracker;
@@ -138,14 +133,12 @@ public final class SwarmPart implements Part {
 
     @Override
     public long helpersCpuNanos() {
-        Process running = peer;
-        return running == null
-                ? 0
-                : running.info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+        ChildProcess running = peer;
+        return running == null ? 0 : running.cpuTime().map(Duration::toNanos).orElse(0L);
     }
 
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         stop();
     }
 }

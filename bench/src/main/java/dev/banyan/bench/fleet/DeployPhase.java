@@ -2,6 +2,7 @@ package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.distribute.RandomFile;
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.RunDirectory;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.server.admin.json.DeploymentReport;
@@ -35,8 +36,7 @@ record DeployPhase(Fleet fleet, RunDirectory directory, long bytes) {
         FileDelivery.requireIdentical(
                 original,
                 recipients.stream()
-                        .map(node -> directory
-                                .receivedBy(node)
+                        .map(node -> NodeConfigs.receivedBy(directory, node)
                                 .resolve(FleetNode.CHANNEL)
                                 .resolve(FILE))
                         .toList());

@@ -2,6 +2,7 @@ package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.distribute.HostNetwork;
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.RunDirectory;
 import dev.banyan.server.cli.text.Format;
 import java.util.List;
 import java.util.Optional;

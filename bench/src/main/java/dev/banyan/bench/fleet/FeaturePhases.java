@@ -1,6 +1,7 @@
 package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.RunDirectory;
 import dev.banyan.bench.live.Summary;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.node.ProcessWork;

@@ -2,6 +2,7 @@ package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.distribute.RandomFile;
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.RunDirectory;
 import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -108,6 +109,6 @@ final class FileDelivery {
     }
 
     private Path copyAt(String node) {
-        return directory.receivedBy(node).resolve(original.getFileName());
+        return NodeConfigs.receivedBy(directory, node).resolve(original.getFileName());
     }
 }

@@ -3,6 +3,7 @@ package dev.banyan.bench.fleet;
 import dev.banyan.bench.distribute.HostNetwork;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Machine;
+import dev.banyan.bench.live.RunDirectory;
 import dev.banyan.bench.live.Watcher;
 import java.util.ArrayList;
 import java.util.HashMap;

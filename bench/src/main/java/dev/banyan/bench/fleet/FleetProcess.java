@@ -1,33 +1,25 @@
 package dev.banyan.bench.fleet;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.bench.live.ChildProcess;
 import dev.banyan.bench.live.PartProcess;
 import dev.banyan.bench.live.Reading;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /** A running JVM of the fleet. Thread-safe. */
 interface FleetProcess {
-    long pid();
-
     /** Gives an order to its nodes. The future fails if the order does, or if the process has ended. */
     CompletableFuture<JsonNode> execute(Order order);
 
     /** Returns the process. */
-    Optional<ProcessHandle> handle();
+    ChildProcess process();
 
     /** Starts a JVM with embedded nodes. */
     static FleetProcess embedded(PartProcess part, FleetPart.Start start) {
-        Optional<ProcessHandle> handle = ProcessHandle.of(part.pid());
         // On another thread: a long order fills the pipe, and blocks until the JVM has started.
         CompletableFuture<Reading> started = CompletableFuture.completedFuture(start)
                 .thenComposeAsync(details -> part.ask(FleetPart.START, details));
         return new FleetProcess() {
-            @Override
-            public long pid() {
-                return part.pid();
-            }
-
             @Override
             public CompletableFuture<JsonNode> execute(Order order) {
                 return started.thenCompose(done -> part.ask(FleetPart.EXECUTE, order))
@@ -35,8 +27,8 @@ interface FleetProcess {
             }
 
             @Override
-            public Optional<ProcessHandle> handle() {
-                return handle;
+            public ChildProcess process() {
+                return part.process();
             }
         };
     }

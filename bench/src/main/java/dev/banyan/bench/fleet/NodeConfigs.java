@@ -2,9 +2,11 @@ package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.distribute.HostNetwork;
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.RunDirectory;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.server.ca.CaDirectory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -42,10 +44,10 @@ final class NodeConfigs {
                 settings.put("banyan.deploy.from", name.equals(layout.source()) ? List.of() : List.of(layout.source()));
                 settings.put(
                         "banyan.state-directory",
-                        directory.of(name).resolve("state").toString());
+                        directoryOf(directory, name).resolve("state").toString());
                 settings.put(
                         "banyan.bulk.receive-directory",
-                        directory.receivedBy(name).toString());
+                        receivedBy(directory, name).toString());
                 settings.put("banyan.security.insecure", network.isPresent() && !nodes.tls());
                 String link = listen(settings, "banyan.link", host, ports.take());
                 if (seed || !nodes.edges()) {
@@ -83,7 +85,7 @@ final class NodeConfigs {
             authority.create("banyan", CERTIFICATE_LIFETIME, now);
             for (String node : byNode.keySet()) {
                 CaDirectory.Request request = new CaDirectory.Request(
-                        node, CERTIFICATE_LIFETIME, directory.of(node).resolve("tls"), List.of(), false);
+                        node, CERTIFICATE_LIFETIME, directoryOf(directory, node).resolve("tls"), List.of(), false);
                 SecuritySettings.Files files = authority.issue(request, now).files();
                 of(node).put("banyan.security.certificate", files.certificate().toString());
                 of(node).put("banyan.security.key", files.key().toString());
@@ -97,5 +99,14 @@ final class NodeConfigs {
     /** Returns a node's settings by their full keys. */
     Map<String, Object> of(String node) {
         return Objects.requireNonNull(byNode.get(node), node);
+    }
+
+    /** Returns the directory for a node's state, certificate and received files. */
+    static Path directoryOf(RunDirectory run, String node) {
+        return run.root().resolve("nodes").resolve(node);
+    }
+
+    static Path receivedBy(RunDirectory run, String node) {
+        return directoryOf(run, node).resolve("received");
     }
 }

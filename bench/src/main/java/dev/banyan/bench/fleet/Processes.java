@@ -2,9 +2,11 @@ package dev.banyan.bench.fleet;
 
 import dev.banyan.bench.distribute.HostNetwork;
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.ChildProcess;
 import dev.banyan.bench.live.PartFleet;
 import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.RunDirectory;
+import dev.banyan.bench.live.ShutdownHook;
 import dev.banyan.bench.live.node.Installation;
 import dev.banyan.tree.config.Durations;
 import java.io.IOException;
@@ -20,7 +22,6 @@ import org.jspecify.annotations.Nullable;
 /** Starts and kills the JVMs of a fleet, and removes everything when the run or this JVM ends. Thread-safe. */
 final class Processes implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofMinutes(1);
-    private static final Duration EXIT_POLL = Duration.ofMillis(10);
 
     private final FleetOptions options;
     private final Optional<HostNetwork> network;
@@ -30,7 +31,7 @@ final class Processes implements AutoCloseable {
     private final @Nullable Installation installation;
     private final Map<Layout.Jvm, FleetProcess> running = new LinkedHashMap<>();
     private final Map<String, Integer> starts = new HashMap<>();
-    private final Thread onExit = new Thread(this::end, "fleet-end");
+    private final ShutdownHook onExit;
     private boolean ended;
 
     /** @param network the network to run in; empty for the loopback interface */
@@ -45,7 +46,7 @@ final class Processes implements AutoCloseable {
         }
         configs = new NodeConfigs(options, layout, directory, network, ports);
         parts = new PartFleet(directory.directory("logs"));
-        Runtime.getRuntime().addShutdownHook(onExit);
+        onExit = new ShutdownHook("fleet-end", this::end);
     }
 
     /**
@@ -56,11 +57,11 @@ final class Processes implements AutoCloseable {
     synchronized long start(Layout.Jvm jvm) {
         requireNotEnded();
         String logName = jvm.name() + "." + starts.merge(jvm.name(), 1, Integer::sum);
-        FleetProcess process =
+        FleetProcess started =
                 installation == null ? embedded(jvm, logName) : standalone(installation, jvm.name(), logName);
-        running.put(jvm, process);
+        running.put(jvm, started);
         directory.usedBy(pids());
-        return process.pid();
+        return started.process().pid();
     }
 
     private FleetProcess embedded(Layout.Jvm jvm, String logName) {
@@ -77,7 +78,10 @@ final class Processes implements AutoCloseable {
     private FleetProcess standalone(Installation launcher, String node, String logName) {
         try {
             return new StandaloneProcess(
-                    launcher, configs.of(node), directory.of(node), parts.logs().resolve(logName + ".log"));
+                    launcher,
+                    configs.of(node),
+                    NodeConfigs.directoryOf(directory, node),
+                    parts.logs().resolve(logName + ".log"));
         } catch (IOException e) {
             throw new BenchException("cannot start " + node + ": " + e, e);
         }
@@ -85,17 +89,15 @@ final class Processes implements AutoCloseable {
 
     /** Sends SIGKILL to those of the JVMs that run, and waits until they have ended. */
     synchronized void kill(List<Layout.Jvm> jvms) {
-        List<ProcessHandle> victims = jvms.stream()
+        List<ChildProcess> victims = jvms.stream()
                 .filter(running::containsKey)
-                .flatMap(jvm -> Objects.requireNonNull(running.remove(jvm)).handle().stream())
+                .map(jvm -> Objects.requireNonNull(running.remove(jvm)).process())
                 .toList();
-        victims.forEach(ProcessHandle::destroyForcibly);
-        long deadline = System.nanoTime() + EXIT_TIMEOUT.toNanos();
-        while (victims.stream().anyMatch(ProcessHandle::isAlive)) {
-            if (System.nanoTime() - deadline > 0) {
-                throw new BenchException("a JVM did not end within " + Durations.text(EXIT_TIMEOUT) + " of SIGKILL");
-            }
-            Pause.of(EXIT_POLL);
+        if (!ChildProcess.killAll(victims, EXIT_TIMEOUT)) {
+            throw new BenchException(
+                    Thread.currentThread().isInterrupted()
+                            ? "interrupted"
+                            : "a JVM did not end within " + Durations.text(EXIT_TIMEOUT) + " of SIGKILL");
         }
     }
 
@@ -117,7 +119,7 @@ final class Processes implements AutoCloseable {
     }
 
     synchronized List<Long> pids() {
-        return running.values().stream().map(FleetProcess::pid).toList();
+        return running.values().stream().map(jvm -> jvm.process().pid()).toList();
     }
 
     private synchronized void end() {
@@ -130,11 +132,9 @@ final class Processes implements AutoCloseable {
 
     @Override
     public void close() {
-        try (parts) {
+        try (parts;
+                onExit) {
             end();
-            Runtime.getRuntime().removeShutdownHook(onExit);
-        } catch (IllegalStateException e) {
-            return; // the JVM is ending, and the hook has run
         }
     }
 }

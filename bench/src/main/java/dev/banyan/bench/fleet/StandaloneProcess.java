@@ -3,9 +3,7 @@ package dev.banyan.bench.fleet;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigRenderOptions;
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Tether;
+import dev.banyan.bench.live.ChildProcess;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.bench.live.node.Installation;
 import java.io.IOException;
@@ -13,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -22,9 +19,7 @@ import java.util.concurrent.TimeUnit;
 
 /** A {@code banyan node} process, started as an operator would. It ends with this JVM. */
 final class StandaloneProcess implements FleetProcess {
-    private final String name;
-    private final Path log;
-    private final Process process;
+    private final ChildProcess process;
     private final NodeSet nodes = new NodeSet();
     /** Calls to the admin API block, so each process has a thread. */
     private final ExecutorService orders =
@@ -41,37 +36,27 @@ final class StandaloneProcess implements FleetProcess {
      */
     StandaloneProcess(Installation installation, Map<String, Object> settings, Path directory, Path log)
             throws IOException {
-        this.name = String.valueOf(directory.getFileName());
-        this.log = log;
+        String name = String.valueOf(directory.getFileName());
         Path config = Files.writeString(
                 Files.createDirectories(directory).resolve("node.conf"),
                 ConfigFactory.parseMap(settings)
                         .root()
                         .render(ConfigRenderOptions.concise().setFormatted(true).setJson(false)));
         List<String> command = installation.banyan("node", "--config", config.toString(), "--log-level", "warn");
-        process = new ProcessBuilder(Tether.endsWithThisProcess(command))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
+        process = ChildProcess.start(name, command, log);
         nodes.add(name, new AdminApiNode(config, process.pid()));
-    }
-
-    @Override
-    public long pid() {
-        return process.pid();
     }
 
     @Override
     public CompletableFuture<JsonNode> execute(Order order) {
         if (!process.isAlive()) {
-            return CompletableFuture.failedFuture(
-                    new BenchException(name + " exited with status " + process.exitValue() + PartProcess.wordsOf(log)));
+            return CompletableFuture.failedFuture(process.exited());
         }
         return CompletableFuture.supplyAsync(() -> Wire.tree(nodes.execute(order)), orders);
     }
 
     @Override
-    public Optional<ProcessHandle> handle() {
-        return Optional.of(process.toHandle());
+    public ChildProcess process() {
+        return process;
     }
 }

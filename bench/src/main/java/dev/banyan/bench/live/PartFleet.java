@@ -1,36 +1,29 @@
 package dev.banyan.bench.live;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 
 /**
- * The processes of a benchmark. Each runs from the class path of this JVM and logs to a file; all of them end with {@link #close}, with this
- * JVM, and, because their stdin ends then, when this JVM is killed.
+ * The processes and temporary directories of a benchmark. Parts run from the class path of this JVM and log to files.
+ * The processes end, and the directories are removed, on {@link #close} and when this JVM exits or is killed.
+ * Thread-safe.
  */
 public final class PartFleet implements AutoCloseable {
     /** For processes that are not measured: their compilers leave the processors to those that are. */
     public static final String COMPILE_QUICKLY = "-XX:TieredStopAtLevel=1";
 
-    private static final Duration END_TIME = Duration.ofSeconds(5);
+    private static final Duration EXIT_TIMEOUT_PER_PROCESS = Duration.ofSeconds(5);
     /** What Aeron and others reach into. */
     private static final List<String> OPENED = List.of(
             "--add-opens=java.base/jdk.internal.misc=ALL-UNNAMED",
             "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
             "--add-opens=java.base/java.nio=ALL-UNNAMED");
-
-    private static final List<String> NEWER_JVM =
-            List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED");
-    private static final int NEWER_JVM_SINCE = 24;
 
     /** The JVM would write them to stdout, amid the answers. */
     private static final List<String> WARNINGS_TO_LOG = List.of("-Xlog:disable", "-Xlog:all=warning:stderr");
@@ -49,32 +42,30 @@ public final class PartFleet implements AutoCloseable {
     /** System property: whether logs of the processes stay, for those who look for a fault. */
     private static final String KEEP = "banyan.bench.keep-logs";
 
-    private static final String PREFIX = "banyan-bench-";
     private static final Path MEMORY = Path.of("/dev/shm");
 
     private final Path logs;
     /** Files that processes share as memory. */
     private final Path scratch;
 
-    /** Whether the directories are this object's to remove. */
-    private final boolean temporary;
+    /** The directories to remove at the end; empty if the caller provided one. */
+    private final List<RunDirectory> temporary;
 
     private final List<String> opened;
-    private final List<PartProcess> parts = new CopyOnWriteArrayList<>();
-    private final Thread onExit = new Thread(this::endAll, "bench-end");
+    private final List<ChildProcess> processes = new ArrayList<>();
+    private final ShutdownHook onExit;
+    private boolean ended;
 
     /** @throws BenchException if there is no place for temporary files */
     public PartFleet() {
-        temporary = true;
         opened = OPENED;
-        try {
-            logs = Files.createTempDirectory(PREFIX);
-            scratch = Files.isWritable(MEMORY) ? Files.createTempDirectory(MEMORY, PREFIX) : logs;
-        } catch (IOException e) {
-            throw new BenchException(
-                    "cannot create a directory for logs in " + System.getProperty("java.io.tmpdir") + ": " + e, e);
-        }
-        Runtime.getRuntime().addShutdownHook(onExit);
+        Path disk = Path.of(System.getProperty("java.io.tmpdir"));
+        temporary = List.of(
+                new RunDirectory(disk, Boolean.getBoolean(KEEP)),
+                new RunDirectory(Files.isWritable(MEMORY) ? MEMORY : disk, false));
+        logs = temporary.get(0).root();
+        scratch = temporary.get(1).root();
+        onExit = new ShutdownHook("bench-end", this::endAll);
     }
 
     /**
@@ -83,11 +74,11 @@ public final class PartFleet implements AutoCloseable {
      * @param directory for the logs and scratch files; the caller removes it
      */
     public PartFleet(Path directory) {
-        temporary = false;
+        temporary = List.of();
         opened = List.of();
         logs = directory;
         scratch = directory;
-        Runtime.getRuntime().addShutdownHook(onExit);
+        onExit = new ShutdownHook("bench-end", this::endAll);
     }
 
     /**
@@ -120,26 +111,39 @@ public final class PartFleet implements AutoCloseable {
     /** Like {@link #start(String, Class, List, List)}, but without the JVM options and the class archive of {@code banyan node}. */
     public PartProcess startUntuned(
             String name, Class<? extends Part> part, List<String> jvmOptions, List<String> runner) {
+        List<String> options = new ArrayList<>(opened);
+        options.addAll(WARNINGS_TO_LOG);
+        options.addAll(jvmOptions);
         List<String> command = new ArrayList<>(runner);
-        command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        command.addAll(opened);
-        if (Runtime.version().feature() >= NEWER_JVM_SINCE) {
-            command.addAll(NEWER_JVM);
-        }
-        command.addAll(WARNINGS_TO_LOG);
-
-        command.addAll(jvmOptions);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), PartMain.class.getName(), part.getName()));
-        Path log = logs.resolve(name + ".log");
+        command.addAll(Programs.java(options, System.getProperty("java.class.path"), PartMain.class.getName()));
+        command.add(part.getName());
+        // Not tethered: a part reads its standard input, and exits when that ends.
+        ProcessBuilder builder = new ProcessBuilder(command)
+                .redirectError(logs.resolve(name + ".log").toFile());
         try {
-            Process process =
-                    new ProcessBuilder(command).redirectError(log.toFile()).start();
-            PartProcess started = new PartProcess(name, process, log);
-            parts.add(started);
-            return started;
+            return new PartProcess(adopt(new ChildProcess(name, builder)));
         } catch (IOException e) {
             throw new BenchException("cannot start the process " + name + ": " + e, e);
         }
+    }
+
+    /**
+     * Adds a process to those that are killed before the directories are removed, and returns it.
+     *
+     * @throws BenchException if the fleet has ended; the process is then killed
+     */
+    public synchronized ChildProcess adopt(ChildProcess process) {
+        if (ended) {
+            process.close();
+            throw new BenchException("interrupted");
+        }
+        processes.add(process);
+        List<Long> pids = processes.stream()
+                .filter(ChildProcess::isAlive)
+                .map(ChildProcess::pid)
+                .toList();
+        temporary.forEach(directory -> directory.usedBy(pids));
+        return process;
     }
 
     private static List<String> optionsIn(String property) {
@@ -160,10 +164,12 @@ public final class PartFleet implements AutoCloseable {
 
     /** Kills some processes, waits for their exit, and deletes their directory. */
     public void end(List<PartProcess> some, Path directory) {
-        some.forEach(PartProcess::kill);
-        some.forEach(part -> part.awaitEnd(END_TIME));
-        parts.removeAll(some);
-        remove(directory);
+        kill(some.stream().map(PartProcess::process).toList());
+        RunDirectory.delete(directory);
+    }
+
+    private static void kill(List<ChildProcess> some) {
+        ChildProcess.killAll(some, EXIT_TIMEOUT_PER_PROCESS.multipliedBy(some.size()));
     }
 
     /** Gives several parts the same order at the same time; the answers in the order of the parts. */
@@ -187,53 +193,17 @@ public final class PartFleet implements AutoCloseable {
         return scratch;
     }
 
-    /** By whoever comes first; the JVM's end may come amid it. */
     private synchronized void endAll() {
-        parts.forEach(PartProcess::kill);
-        parts.forEach(part -> part.awaitEnd(END_TIME));
-        if (!temporary) {
-            return;
-        }
-        if (!Boolean.getBoolean(KEEP)) {
-            remove(logs);
-        }
-        remove(scratch);
+        ended = true;
+        kill(processes);
+        temporary.forEach(RunDirectory::closeAndVerify);
     }
 
-    /** Ends all processes and removes their logs. */
+    /** Kills all processes and removes the temporary directories. */
     @Override
     public void close() {
-        try {
+        try (onExit) {
             endAll();
-        } finally {
-            forgetHook();
-        }
-    }
-
-    private static void remove(Path directory) {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(directory)) {
-            files.sorted(Comparator.reverseOrder()).forEach(PartFleet::delete);
-        } catch (IOException | UncheckedIOException e) {
-            throw new BenchException("cannot remove " + directory + ": " + e, e);
-        }
-    }
-
-    private static void delete(Path file) {
-        try {
-            Files.deleteIfExists(file);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
-
-    private void forgetHook() {
-        try {
-            Runtime.getRuntime().removeShutdownHook(onExit);
-        } catch (IllegalStateException e) {
-            return; // the JVM is ending: the hook runs
         }
     }
 }

@@ -6,12 +6,8 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +17,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,28 +24,20 @@ import org.slf4j.LoggerFactory;
 public final class PartProcess {
     private static final Logger LOG = LoggerFactory.getLogger(PartProcess.class);
 
-    private static final int LOG_LINES_SHOWN = 3;
-    /** As it appears in a log line. */
-    private static final String ERROR = " ERROR ";
-
-    private final String name;
-    private final Process process;
-    private final Path log;
+    private final ChildProcess process;
     private final Map<Long, CompletableFuture<Reading>> asked = new ConcurrentHashMap<>();
     private final AtomicLong orders = new AtomicLong();
 
-    PartProcess(String name, Process process, Path log) {
-        this.name = name;
+    PartProcess(ChildProcess process) {
         this.process = process;
-        this.log = log;
-        Thread reader = new Thread(this::readAnswers, "answers-" + name);
+        Thread reader = new Thread(this::readAnswers, "answers-" + process.name());
         reader.setDaemon(true);
         reader.start();
     }
 
     /** Its name among the parts of the benchmark. */
     public String name() {
-        return name;
+        return process.name();
     }
 
     /** Whether its process runs, or is frozen. */
@@ -84,7 +71,7 @@ public final class PartProcess {
 
     /** Gives an order and waits for the answer. */
     public Reading await(String order, Object details, Duration patience) {
-        return join(ask(order, details), name + ": " + order, patience);
+        return join(ask(order, details), name() + ": " + order, patience);
     }
 
     /** Where the process stands; whatever part it is. */
@@ -93,7 +80,7 @@ public final class PartProcess {
     }
 
     private synchronized void write(byte[] line) throws IOException {
-        OutputStream stream = process.getOutputStream();
+        OutputStream stream = process.stdin();
         stream.write(line);
         stream.flush();
     }
@@ -120,7 +107,7 @@ public final class PartProcess {
 
     private void readAnswers() {
         try (BufferedReader answers =
-                new BufferedReader(new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {
+                new BufferedReader(new InputStreamReader(process.stdout(), StandardCharsets.UTF_8))) {
             for (String line = answers.readLine(); line != null; line = answers.readLine()) {
                 answerIn(line).ifPresent(this::answered);
             }
@@ -136,7 +123,7 @@ public final class PartProcess {
         try {
             return Optional.ofNullable(Wire.read(line, Wire.Answer.class));
         } catch (JsonProcessingException e) {
-            LOG.debug("{} printed: {}", name, line);
+            LOG.debug("{} printed: {}", name(), line);
             return Optional.empty();
         }
     }
@@ -149,7 +136,7 @@ public final class PartProcess {
         if (answer.problem() == null) {
             waiting.complete(new Reading(answer.details(), answer.atNanos(), answer.cpuNanos(), answer.compileNanos()));
         } else {
-            waiting.completeExceptionally(new BenchException(name + ": " + answer.problem() + wordsOfLog()));
+            waiting.completeExceptionally(new BenchException(name() + ": " + answer.problem() + process.logExcerpt()));
         }
     }
 
@@ -159,64 +146,28 @@ public final class PartProcess {
     }
 
     private BenchException gone() {
-        return new BenchException(name + " exited unexpectedly" + wordsOfLog());
+        return new BenchException(name() + " exited unexpectedly" + process.logExcerpt());
     }
 
-    private String wordsOfLog() {
-        return wordsOf(log);
+    /** Returns the process that runs the part. */
+    public ChildProcess process() {
+        return process;
     }
 
-    /** What a process wrote that says most about its end, to be put behind a message: the log goes when the benchmark ends. */
-    public static String wordsOf(Path log) {
-        try (Stream<String> lines = Files.lines(log)) {
-            return telling(lines.filter(line -> !line.isBlank()).toList());
-        } catch (IOException | UncheckedIOException e) {
-            return "";
-        }
-    }
-
-    /** Of these lines those that say most: the first error, since others follow from it, or else the last ones. */
-    static String telling(List<String> lines) {
-        for (int i = 0; i < lines.size(); i++) {
-            if (lines.get(i).contains(ERROR)) {
-                return "; errors in its log: " + joined(lines.subList(i, Math.min(lines.size(), i + LOG_LINES_SHOWN)));
-            }
-        }
-        return lines.isEmpty()
-                ? ""
-                : "; end of its log: "
-                        + joined(lines.subList(Math.max(0, lines.size() - LOG_LINES_SHOWN), lines.size()));
-    }
-
-    private static String joined(List<String> lines) {
-        return String.join(" | ", lines);
-    }
-
-    /** Ends it without a word, as a crash does, and whatever it runs. */
+    /** Kills the process and its descendants, as a crash would. */
     public void kill() {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        process.destroyForcibly();
+        process.kill();
     }
 
-    /** Stops it from running without its peers being told, as a long pause does. */
+    /** Pauses the process with SIGSTOP. Throws a {@link BenchException} if it has exited. */
     public void freeze() {
-        signal("STOP");
+        process.requireAlive();
+        process.signal("STOP");
     }
 
-    /** Lets it run again. */
+    /** Resumes the process with SIGCONT. Throws a {@link BenchException} if it has exited. */
     public void thaw() {
-        signal("CONT");
-    }
-
-    private void signal(String signal) {
-        Shell.run("kill", "-" + signal, Long.toString(process.pid()));
-    }
-
-    void awaitEnd(Duration patience) {
-        try {
-            process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+        process.requireAlive();
+        process.signal("CONT");
     }
 }

@@ -3,15 +3,35 @@ package dev.banyan.bench.live;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Programs of this machine that a benchmark may compare with. */
+/** Locates the programs that benchmarks run. */
 public final class Programs {
     /** Where Debian puts servers, which is not on the PATH of every user. */
     private static final String SERVERS = "/usr/sbin";
 
+    private static final int NEWER_JVM_SINCE = 24;
+
     private Programs() {}
+
+    /** Returns the path of a tool of the running JDK, such as {@code java}. It may not exist. */
+    public static Path ofJdk(String name) {
+        return Path.of(System.getProperty("java.home"), "bin", name);
+    }
+
+    /** Returns the command that runs a main class on this JDK, without warnings about native access. */
+    public static List<String> java(List<String> options, String classPath, String mainClass) {
+        List<String> command = new ArrayList<>(List.of(ofJdk("java").toString()));
+        if (Runtime.version().feature() >= NEWER_JVM_SINCE) {
+            command.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
+        }
+        command.addAll(options);
+        command.addAll(List.of("-cp", classPath, mainClass));
+        return command;
+    }
 
     /** Where a program is: on the PATH, or among the system's servers. */
     public static Optional<Path> find(String name) {

@@ -1,8 +1,8 @@
 /**
- * What the benchmarks of live streams share: processes that the command starts, asks and ends, and how they measure.
+ * The harness of the benchmarks and the demo: child processes, temporary directories, their clean-up, and measurement.
  *
- * <p>Flows in: which parts a benchmark consists of. Flows out: their readings of time, CPU and counters. Must not be here: what a
- * single benchmark measures, and any system that is measured.
+ * <p>Flows in: the parts and programs of a benchmark. Flows out: their readings of time, CPU and counters. Must not be
+ * here: the logic of a single benchmark, or any measured system.
  */
 @NullMarked
 package dev.banyan.bench.live;

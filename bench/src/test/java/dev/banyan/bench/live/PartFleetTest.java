@@ -131,12 +131,12 @@ class PartFleetTest {
                 "	at B.run(B.java:1)",
                 "12:00:02.000 WARN  A - so I end");
 
-        assertThat(PartProcess.telling(log))
+        assertThat(LogExcerpt.of(log))
                 .isEqualTo(
                         "; errors in its log: 12:00:01.000 ERROR B - it is broken | java.lang.IllegalStateException: why"
                                 + " | 	at B.run(B.java:1)");
-        assertThat(PartProcess.telling(List.of("one", "two", "three", "four")))
+        assertThat(LogExcerpt.of(List.of("one", "two", "three", "four")))
                 .isEqualTo("; end of its log: two | three | four");
-        assertThat(PartProcess.telling(List.of())).isEmpty();
+        assertThat(LogExcerpt.of(List.of())).isEmpty();
     }
 }

@@ -3,7 +3,7 @@ package dev.banyan.bench.chaos.cluster;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.Recorder;
 import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.LogExcerpt;
 import dev.banyan.bench.live.Shell;
 import dev.banyan.bench.live.Wire;
 import java.io.IOException;
@@ -182,7 +182,7 @@ public final class Cluster {
         node.start();
         if (!node.serving()) {
             throw new BenchException(node.name() + " did not start"
-                    + PartProcess.wordsOf(environment.logs().resolve(node.name() + ".log")));
+                    + LogExcerpt.of(environment.logs().resolve(node.name() + ".log")));
         }
     }
 

@@ -2,24 +2,22 @@ package dev.banyan.bench.chaos.cluster;
 
 import dev.banyan.bench.chaos.history.Result;
 import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Tether;
+import dev.banyan.bench.live.ChildProcess;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 
 /** Runs the commands of one machine. They end with the run, and when the machine loses power. Thread-safe. */
 final class Commands {
     private static final int KILLED = 128 + 9;
 
     private final Path scratch;
-    private final Set<Process> running = ConcurrentHashMap.newKeySet();
+    private final Set<ChildProcess> running = ConcurrentHashMap.newKeySet();
 
     /** @param scratch an existing directory for output files, outside the node's disk */
     Commands(Path scratch) {
@@ -28,12 +26,9 @@ final class Commands {
 
     /** Prepares a process that ends with this JVM, and that the user's proxies and credentials do not affect. */
     static ProcessBuilder builder(List<String> command, Path directory) {
-        ProcessBuilder builder = new ProcessBuilder(Tether.endsWithThisProcess(command)).directory(directory.toFile());
-        builder.environment()
-                .keySet()
-                .removeIf(name -> name.toLowerCase(Locale.ROOT).endsWith("_proxy")
-                        || name.equals("BANYAN_JOIN_TOKEN")
-                        || name.equals("NOTIFY_SOCKET"));
+        ProcessBuilder builder =
+                ChildProcess.withoutProxies(ChildProcess.tethered(command)).directory(directory.toFile());
+        builder.environment().keySet().removeAll(Set.of("BANYAN_JOIN_TOKEN", "NOTIFY_SOCKET"));
         builder.environment().put("NETRC", "/dev/null");
         return builder;
     }
@@ -43,13 +38,12 @@ final class Commands {
         try {
             Path out = Files.createTempFile(scratch, "stdout", "");
             Path err = Files.createTempFile(scratch, "stderr", "");
-            Process process = builder(command, scratch)
-                    .redirectOutput(out.toFile())
-                    .redirectError(err.toFile())
-                    .start();
+            ChildProcess process = new ChildProcess(
+                    command.get(0),
+                    builder(command, scratch).redirectOutput(out.toFile()).redirectError(err.toFile()));
             running.add(process);
             try {
-                if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!process.awaitExit(timeout)) {
                     return Reply.unknown("still running after " + timeout.toSeconds() + " s: " + text(err));
                 }
                 int code = process.exitValue();
@@ -57,16 +51,13 @@ final class Commands {
                         ? Reply.unknown("killed")
                         : new Reply(new Result(code, code == 0 ? "" : text(err)), text(out));
             } finally {
-                Tether.end(process);
+                process.kill();
                 running.remove(process);
                 Files.delete(out);
                 Files.delete(err);
             }
         } catch (IOException e) {
             throw new BenchException("cannot run a command in " + scratch + ": " + e, e);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
         }
     }
 
@@ -75,6 +66,6 @@ final class Commands {
     }
 
     void killAll() {
-        running.forEach(Tether::end);
+        running.forEach(ChildProcess::kill);
     }
 }

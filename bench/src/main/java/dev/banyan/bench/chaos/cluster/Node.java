@@ -4,9 +4,7 @@ import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Incident.Cause;
 import dev.banyan.bench.chaos.history.Recorder;
 import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
-import dev.banyan.bench.live.Tether;
+import dev.banyan.bench.live.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -18,7 +16,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
@@ -40,7 +37,7 @@ public final class Node {
     private final AdminClient admin;
     private final Commands commands;
     private final Lock control = new ReentrantLock();
-    private final AtomicReference<@Nullable Process> process = new AtomicReference<>();
+    private final AtomicReference<@Nullable ChildProcess> process = new AtomicReference<>();
     private volatile Build build;
     private volatile boolean serving;
 
@@ -115,7 +112,7 @@ public final class Node {
 
     /** Returns the ID of the process, if it runs. */
     public Optional<Long> pid() {
-        return Optional.ofNullable(process.get()).filter(Process::isAlive).map(Process::pid);
+        return Optional.ofNullable(process.get()).filter(ChildProcess::isAlive).map(ChildProcess::pid);
     }
 
     /** Runs a command that talks to this node. It is killed after the timeout. */
@@ -138,25 +135,21 @@ public final class Node {
             kill(Cause.UNEXPECTED);
         }
         ProcessBuilder builder = Commands.builder(
-                        host.run(build.command(List.of("node", "--config", config().toString()))),
-                        environment.scratch())
-                .redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log().toFile()));
+                host.run(build.command(List.of("node", "--config", config().toString()))), environment.scratch());
         try {
             builder.environment().putAll(clockVariables());
-            process.set(builder.start());
-            long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
-            while (!responds()) {
-                if (pid().isEmpty() || System.nanoTime() - deadline > 0) {
-                    kill(Cause.UNEXPECTED);
-                    return;
-                }
-                Pause.of(POLL);
+            ChildProcess started = ChildProcess.start(name, builder, log());
+            process.set(started);
+            started.awaitReady(START_TIMEOUT, POLL, this::responds);
+            serving = true;
+        } catch (BenchException e) {
+            if (Thread.currentThread().isInterrupted()) {
+                throw e;
             }
+            kill(Cause.UNEXPECTED);
         } catch (IOException e) {
             throw new BenchException("cannot start " + name + ": " + e, e);
         }
-        serving = true;
     }
 
     private boolean responds() throws IOException {
@@ -172,14 +165,12 @@ public final class Node {
     /** Sends SIGTERM, and waits for the exit. */
     public void stop() {
         serving = false;
-        Process running = process.get();
+        ChildProcess running = process.get();
         if (running == null) {
             return;
         }
         long start = environment.recorder().now();
-        // Process.destroy would close the pipe that keeps the process alive.
-        boolean graceful = running.toHandle().destroy() && exits(running);
-        end(start, graceful ? Cause.SIGTERM : Cause.UNEXPECTED);
+        end(start, running.terminate(STOP_TIMEOUT) ? Cause.SIGTERM : Cause.UNEXPECTED);
     }
 
     /** Sends SIGKILL, and waits for the exit. */
@@ -206,13 +197,13 @@ public final class Node {
 
     private void end(long start, Cause cause) {
         serving = false;
-        Process running = process.getAndSet(null);
+        ChildProcess running = process.getAndSet(null);
         if (running == null) {
             return;
         }
         String state = running.isAlive() ? " while it did not respond" : " with exit code " + running.exitValue();
-        Tether.end(running);
-        if (!exits(running)) {
+        running.kill();
+        if (!running.awaitExit(STOP_TIMEOUT)) {
             throw new BenchException(name + " did not end after SIGKILL");
         }
         environment
@@ -220,22 +211,12 @@ public final class Node {
                 .add(
                         start,
                         name,
-                        new Incident.Stopped(
-                                cause, cause == Cause.UNEXPECTED ? state + PartProcess.wordsOf(log()) : ""));
-    }
-
-    private static boolean exits(Process running) {
-        try {
-            return running.waitFor(STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BenchException("interrupted", e);
-        }
+                        new Incident.Stopped(cause, cause == Cause.UNEXPECTED ? state + running.logExcerpt() : ""));
     }
 
     /** Sends a signal, such as STOP or CONT, if the process runs. */
     public void signal(String signal) {
-        pid().ifPresent(pid -> commands.run(List.of("sh", "-c", "kill -" + signal + " " + pid), STOP_TIMEOUT));
+        Optional.ofNullable(process.get()).ifPresent(running -> running.signal(signal));
     }
 
     /** Restarts the node gracefully with another build. */

@@ -2,12 +2,10 @@ package dev.banyan.bench.live.fetch;
 
 import dev.banyan.bench.distribute.RandomFile;
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.ChildProcess;
 import dev.banyan.bench.live.Loopback;
 import dev.banyan.bench.live.PartFleet;
-import dev.banyan.bench.live.PartProcess;
-import dev.banyan.bench.live.Pause;
 import dev.banyan.bench.live.Programs;
-import dev.banyan.bench.live.Tether;
 import dev.banyan.bench.live.node.CommandMember;
 import dev.banyan.bench.live.node.Installation;
 import java.io.IOException;
@@ -25,7 +23,6 @@ final class Testbed implements AutoCloseable {
     private final Installation installation;
     private final PartFleet fleet = new PartFleet();
     private final List<CommandMember> nodes = new ArrayList<>();
-    private final List<Process> servers = new ArrayList<>();
     private String seed = "";
 
     Testbed(Installation installation) {
@@ -50,12 +47,11 @@ final class Testbed implements AutoCloseable {
     CommandMember node(String name, String settings) throws IOException {
         CommandMember node = CommandMember.start(
                 name, "seed-nodes = [" + seed + "], origin.proxy = none\n" + settings, installation, fleet.scratch());
+        fleet.adopt(node.process());
         nodes.add(node);
         seed = '"' + node.awaitMember().address() + '"';
-        long startNanos = System.nanoTime();
-        while (nodes.get(0).treeSize() < nodes.size()) {
-            pause(startNanos, name);
-        }
+        node.process()
+                .awaitReady(START_TIMEOUT, POLL_INTERVAL, () -> nodes.get(0).treeSize() >= nodes.size());
         return node;
     }
 
@@ -70,8 +66,8 @@ final class Testbed implements AutoCloseable {
     /** Returns the CPU time that all nodes have used, in seconds. */
     double cpuSeconds() {
         return nodes.stream()
-                .mapToDouble(node -> ProcessHandle.of(node.pid())
-                                .flatMap(process -> process.info().totalCpuDuration())
+                .mapToDouble(node -> node.process()
+                                .cpuTime()
                                 .orElseThrow(
                                         () -> new BenchException("cannot read the CPU time of process " + node.pid()))
                                 .toNanos()
@@ -83,35 +79,19 @@ final class Testbed implements AutoCloseable {
     void server(int port, String program, String... arguments) throws IOException {
         List<String> command = new ArrayList<>(List.of(arguments));
         command.add(0, Programs.find(program).orElseThrow().toString());
-        Path log = path(program + ".log");
-        Process process = new ProcessBuilder(Tether.endsWithThisProcess(command))
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-        servers.add(process);
-        long startNanos = System.nanoTime();
-        while (process.isAlive()) {
+        ChildProcess server = fleet.adopt(ChildProcess.start(program, command, path(program + ".log")));
+        server.awaitReady(START_TIMEOUT, POLL_INTERVAL, () -> {
             try {
                 Loopback.connect(port).close();
-                return;
+                return true;
             } catch (ConnectException e) {
-                pause(startNanos, program);
+                return false;
             }
-        }
-        throw new BenchException(program + " exited with status " + process.exitValue() + PartProcess.wordsOf(log));
-    }
-
-    private static void pause(long startNanos, String name) {
-        if (System.nanoTime() - startNanos > START_TIMEOUT.toNanos()) {
-            throw new BenchException(name + " was not ready within " + START_TIMEOUT.toSeconds() + " s");
-        }
-        Pause.of(POLL_INTERVAL);
+        });
     }
 
     @Override
     public void close() {
-        nodes.forEach(CommandMember::close);
-        servers.forEach(Tether::end);
         fleet.close();
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.bench.live.node;
 
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Programs;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ public final class Installation {
     /** As the launcher has it; with the JVM's own choice memory would depend on the size of the machine. */
     private static final String COLLECTOR = "-XX:+UseSerialGC";
 
-    private static final int NEWER_JVM_SINCE = 24;
     private static final long BUILD_MINUTES_MAX = 15;
 
     private final List<String> command;
@@ -78,14 +78,7 @@ public final class Installation {
     }
 
     private static List<String> java(String mainClass, String classPath) {
-        List<String> words = new ArrayList<>();
-        words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-        words.add(COLLECTOR);
-        if (Runtime.version().feature() >= NEWER_JVM_SINCE) {
-            words.addAll(List.of("--sun-misc-unsafe-memory-access=allow", "--enable-native-access=ALL-UNNAMED"));
-        }
-        words.addAll(List.of("-cp", classPath, mainClass));
-        return words;
+        return Programs.java(List.of(COLLECTOR), classPath, mainClass);
     }
 
     /** A command of Banyan. */

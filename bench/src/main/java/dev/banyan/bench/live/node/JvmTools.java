@@ -1,6 +1,7 @@
 package dev.banyan.bench.live.node;
 
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Programs;
 import dev.banyan.bench.live.Shell;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ public final class JvmTools {
     private static final Pattern CLUSTER_CLASS =
             Pattern.compile("(?m)^[-| ]*org\\.apache\\.pekko\\.(remote|cluster)\\.");
 
-    private final Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
+    private final Path jcmd = Programs.ofJdk("jcmd");
 
     /** Bytes of the objects that are in use; collects garbage first. Empty without a {@code jcmd}. */
     public Optional<Long> liveHeapBytes(long pid) {

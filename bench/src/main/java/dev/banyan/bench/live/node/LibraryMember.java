@@ -1,6 +1,7 @@
 package dev.banyan.bench.live.node;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,9 +12,12 @@ import java.util.concurrent.CountDownLatch;
 public final class LibraryMember extends MemberProcess {
     private static final String MEMBER = "member at ";
 
+    private final Path log;
+
     /** @param first where the first member is; empty for the first one itself */
     LibraryMember(String name, String mainClass, String first, Path directory) throws IOException {
         super(name, command(name, mainClass, first), directory.resolve(name + ".log"));
+        log = directory.resolve(name + ".log");
     }
 
     private static List<String> command(String name, String mainClass, String first) {
@@ -33,6 +37,11 @@ public final class LibraryMember extends MemberProcess {
 
     @Override
     Optional<String> memberAddress() throws IOException {
-        return line(log(), MEMBER);
+        String written = Files.readString(log);
+        // The last line may be incomplete.
+        return written.lines()
+                .filter(line -> line.startsWith(MEMBER) && written.contains(line + "\n"))
+                .map(line -> line.substring(MEMBER.length()))
+                .findFirst();
     }
 }

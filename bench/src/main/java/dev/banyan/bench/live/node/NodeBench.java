@@ -4,15 +4,10 @@ import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Machine;
 import dev.banyan.bench.live.Watcher;
 import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /** Measures what a node costs, one contestant after the other. */
 public final class NodeBench {
@@ -34,17 +29,10 @@ public final class NodeBench {
      */
     public NodeReport run() {
         try {
-            Path directory = Files.createTempDirectory("banyan-bench-");
-            try {
-                Installation installation = Installation.present();
-                for (Contestant contestant : options.contestants()) {
-                    measure(contestant, installation, Files.createDirectory(directory.resolve(contestant.label())));
-                }
-            } finally {
-                remove(directory);
-            }
-        } catch (IOException | UncheckedIOException e) {
-            throw new BenchException("cannot use a temporary directory: " + e, e);
+            Installation installation = Installation.present();
+            options.contestants().forEach(contestant -> measure(contestant, installation));
+        } catch (IOException e) {
+            throw new BenchException("cannot run the launcher: " + e, e);
         }
         if (contestants.values().stream()
                 .noneMatch(figures -> figures.failures().isEmpty())) {
@@ -59,7 +47,7 @@ public final class NodeBench {
                 Machine.current());
     }
 
-    private void measure(Contestant contestant, Installation installation, Path directory) {
+    private void measure(Contestant contestant, Installation installation) {
         Optional<String> obstacle = contestant.obstacle();
         if (obstacle.isPresent()) {
             watcher.note(contestant.label() + " is skipped: " + obstacle.get());
@@ -71,7 +59,6 @@ public final class NodeBench {
                 contestant,
                 options,
                 installation,
-                directory,
                 what -> watcher.doing(done, options.contestants().size(), contestant.label() + ", " + what))) {
             contestants.put(contestant.label(), turn.measure());
             ask(turn);
@@ -106,13 +93,5 @@ public final class NodeBench {
                 .append(": ")
                 .append(String.join("; ", figures.failures())));
         return all.toString();
-    }
-
-    private static void remove(Path directory) throws IOException {
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.deleteIfExists(file);
-            }
-        }
     }
 }

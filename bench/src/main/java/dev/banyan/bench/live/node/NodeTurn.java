@@ -1,6 +1,7 @@
 package dev.banyan.bench.live.node;
 
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.PartFleet;
 import dev.banyan.bench.live.Pause;
 import dev.banyan.bench.live.Summary;
 import java.io.IOException;
@@ -20,7 +21,8 @@ final class NodeTurn implements AutoCloseable {
     private final Contestant contestant;
     private final NodeBenchOptions options;
     private final Installation installation;
-    private final Path directory;
+    private final PartFleet fleet = new PartFleet();
+    private final Path directory = fleet.logs();
     private final Consumer<String> progress;
     private final JvmTools tools = new JvmTools();
     private final List<MemberProcess> members = new ArrayList<>();
@@ -28,20 +30,11 @@ final class NodeTurn implements AutoCloseable {
     /** The core node that edge nodes join through; null for other contestants. */
     private @Nullable CommandMember seed;
 
-    /**
-     * @param directory of this contestant alone
-     * @param progress is told what is going on
-     */
-    NodeTurn(
-            Contestant contestant,
-            NodeBenchOptions options,
-            Installation installation,
-            Path directory,
-            Consumer<String> progress) {
+    /** @param progress receives a description of each step */
+    NodeTurn(Contestant contestant, NodeBenchOptions options, Installation installation, Consumer<String> progress) {
         this.contestant = contestant;
         this.options = options;
         this.installation = installation;
-        this.directory = directory;
         this.progress = progress;
     }
 
@@ -50,20 +43,22 @@ final class NodeTurn implements AutoCloseable {
         if (contestant == Contestant.EDGE) {
             progress.accept("starting the core node");
             seed = CommandMember.core("core", "", installation, directory);
+            fleet.adopt(seed.process());
             seed.awaitMember();
         }
         for (int i = 1; i <= options.nodes(); i++) {
             progress.accept("starting node " + i + " of " + options.nodes());
             MemberProcess member =
                     start("node-" + i, starts.isEmpty() ? "" : starts.get(0).address());
+            fleet.adopt(member.process());
             members.add(member);
             starts.add(member.awaitMember());
         }
         progress.accept("idle");
         List<IdleWindow> idle = watchIdle();
-        members.forEach(MemberProcess::requireAlive);
+        members.forEach(member -> member.process().requireAlive());
         if (seed != null) {
-            seed.requireAlive();
+            seed.process().requireAlive();
         }
         progress.accept("measuring memory");
         return figures(idle);
@@ -147,9 +142,6 @@ final class NodeTurn implements AutoCloseable {
 
     @Override
     public void close() {
-        members.forEach(MemberProcess::close);
-        if (seed != null) {
-            seed.close();
-        }
+        fleet.close();
     }
 }

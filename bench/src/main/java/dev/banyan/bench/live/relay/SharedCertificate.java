@@ -1,6 +1,7 @@
 package dev.banyan.bench.live.relay;
 
 import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Programs;
 import dev.banyan.bench.live.Shell;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -55,7 +56,7 @@ public final class SharedCertificate {
 
     private static void generate(Path store, List<String> nodes) {
         Shell.run(
-                Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+                Programs.ofJdk("keytool").toString(),
                 "-genkeypair",
                 "-alias",
                 ALIAS,

@@ -3,25 +3,26 @@ package dev.banyan.bench.live.peers;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.ChildProcess;
 import dev.banyan.bench.live.Programs;
-import dev.banyan.bench.live.Tether;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** A {@code nats-server} on a free port. It ends with {@link #close}, and with this process in whatever way that ends. */
 final class NatsServer implements AutoCloseable {
     private static final String PROGRAM = "nats-server";
     private static final Duration LOOK_EVERY = Duration.ofMillis(5);
-    private final Process process;
+    private final ChildProcess process;
     private final Path directory;
 
-    private NatsServer(Process process, Path directory) {
+    private NatsServer(ChildProcess process, Path directory) {
         this.process = process;
         this.directory = directory;
     }
@@ -40,10 +41,11 @@ final class NatsServer implements AutoCloseable {
             command.addAll(List.of("--jetstream", "--store_dir=" + directory));
         }
         return new NatsServer(
-                new ProcessBuilder(Tether.endsWithThisProcess(command))
-                        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
-                        .redirectError(ProcessBuilder.Redirect.INHERIT)
-                        .start(),
+                new ChildProcess(
+                        PROGRAM,
+                        ChildProcess.tethered(command)
+                                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                                .redirectError(ProcessBuilder.Redirect.INHERIT)),
                 directory);
     }
 
@@ -51,21 +53,14 @@ final class NatsServer implements AutoCloseable {
      * Waits until it listens.
      *
      * @return what clients connect to
-     * @throws IOException if it ends, or does not listen in time
+     * @throws BenchException if it ends, or does not listen in time
      */
     String address(Duration patience) throws IOException {
-        long deadline = System.nanoTime() + patience.toNanos();
-        while (System.nanoTime() < deadline) {
-            if (!process.isAlive()) {
-                throw new IOException(PROGRAM + " exited with status " + process.exitValue());
-            }
-            String address = toldAddress();
-            if (!address.isEmpty()) {
-                return address;
-            }
-            Pause.of(LOOK_EVERY);
-        }
-        throw new IOException(PROGRAM + " did not report its port within " + patience.toSeconds() + " s");
+        return process.await(
+                "did not report its port",
+                patience,
+                LOOK_EVERY,
+                () -> Optional.of(toldAddress()).filter(address -> !address.isEmpty()));
     }
 
     private String toldAddress() throws IOException {
@@ -83,12 +78,11 @@ final class NatsServer implements AutoCloseable {
 
     /** Processor time that it has taken. */
     long cpuNanos() {
-        return process.info().totalCpuDuration().map(Duration::toNanos).orElse(0L);
+        return process.cpuTime().map(Duration::toNanos).orElse(0L);
     }
 
     @Override
-    public void close() throws InterruptedException {
-        Tether.end(process);
-        process.waitFor();
+    public void close() {
+        process.close();
     }
 }

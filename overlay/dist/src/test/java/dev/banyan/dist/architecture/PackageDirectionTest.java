@@ -751,8 +751,8 @@ class PackageDirectionTest {
                         "server.admin.json",
                         "overlay",
                         "tree.config"),
-                // An application like any other, but for the table of cities and how figures and trees look.
-                Part.of("bench.demo", "overlay", "server.cli", "server.cli.text", "tree.latency"),
+                // An application like any other, except for the table of cities, text formatting and the run directory.
+                Part.of("bench.demo", "bench.live", "overlay", "server.cli", "server.cli.text", "tree.latency"),
                 // Observes nodes through their counters, and standalone ones through the client of the commands.
                 Part.of(
                         "bench.fleet",

@@ -1,16 +1,17 @@
-package dev.banyan.bench.fleet;
+package dev.banyan.bench.live;
 
-import dev.banyan.bench.live.BenchException;
-import dev.banyan.bench.live.Programs;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The working directory of a run. A shell process removes it, and the run's network namespaces, when its standard input
@@ -35,7 +36,11 @@ public final class RunDirectory implements AutoCloseable {
 
     private static final Duration REMOVE_TIMEOUT = Duration.ofMinutes(2);
 
+    /** Nodes may still create, rename or delete files in a directory that is being deleted. */
+    private static final int DELETE_ATTEMPTS = 10;
+
     private final Path root;
+    private final boolean keep;
     private final Process cleaner;
 
     /**
@@ -45,6 +50,16 @@ public final class RunDirectory implements AutoCloseable {
      * @throws BenchException if it cannot be created
      */
     public RunDirectory(Path parent, String benchmark, boolean keep, List<String> namespaces) {
+        this(parent, benchmark, keep, namespaces, "; specify another with --dir");
+    }
+
+    /** Creates the directory for a benchmark that has no {@code --dir} option. */
+    RunDirectory(Path parent, boolean keep) {
+        this(parent, "bench", keep, List.of(), "");
+    }
+
+    private RunDirectory(Path parent, String benchmark, boolean keep, List<String> namespaces, String advice) {
+        this.keep = keep;
         try {
             root = Files.createTempDirectory(parent, "banyan-" + benchmark + "-")
                     .toRealPath();
@@ -58,8 +73,7 @@ public final class RunDirectory implements AutoCloseable {
                     .redirectOutput(ProcessBuilder.Redirect.DISCARD)
                     .start();
         } catch (IOException e) {
-            throw new BenchException(
-                    "cannot create a directory in " + parent + " (" + e + "); specify another with --dir", e);
+            throw new BenchException("cannot create a directory in " + parent + " (" + e + ")" + advice, e);
         }
     }
 
@@ -76,15 +90,6 @@ public final class RunDirectory implements AutoCloseable {
         }
     }
 
-    /** Returns the directory for a node's state, certificate and received files. */
-    Path of(String node) {
-        return root.resolve("nodes").resolve(node);
-    }
-
-    Path receivedBy(String node) {
-        return of(node).resolve("received");
-    }
-
     /** Sets the processes that must end before the directory is removed. */
     public synchronized void usedBy(List<Long> pids) {
         try {
@@ -96,15 +101,48 @@ public final class RunDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * Like {@link #close}, but also deletes files that were created meanwhile. May be called repeatedly.
+     *
+     * @throws BenchException if the directory remains although it is not to be kept
+     */
+    public synchronized void closeAndVerify() {
+        close();
+        if (!keep) {
+            delete(root);
+        }
+    }
+
+    /** Deletes a directory tree, if it exists, or throws a {@link BenchException}. */
+    static void delete(Path directory) {
+        for (int attempt = 1; Files.exists(directory); attempt++) {
+            try (Stream<Path> files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    Files.deleteIfExists(file);
+                }
+            } catch (IOException | UncheckedIOException e) {
+                if (attempt == DELETE_ATTEMPTS) {
+                    throw new BenchException("cannot remove " + directory + " (" + e + "); remove it manually", e);
+                }
+            }
+        }
+    }
+
     @Override
     public synchronized void close() {
+        // An interrupted run must also wait for the removal.
+        boolean interrupted = Thread.interrupted();
         try {
             cleaner.getOutputStream().close();
             cleaner.waitFor(REMOVE_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (IOException e) {
             throw new BenchException("the process that cleans up has ended; remove " + root + " manually", e);
         } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+            interrupted = true;
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
     }
 }
