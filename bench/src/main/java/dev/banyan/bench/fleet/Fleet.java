@@ -6,6 +6,7 @@ import dev.banyan.bench.live.Pause;
 import dev.banyan.bench.live.Watcher;
 import dev.banyan.bench.live.Wire;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -182,8 +183,9 @@ final class Fleet {
      */
     double await(String goal, Function<Snapshot, Optional<String>> lack) {
         double deadline = now() + timeout.toMillis() / 1e3;
-        long pauseMax = TICK.toNanos() * Math.max(1, pids().size() / JVMS_POLLED_PER_TICK);
-        for (long pause = FIRST_POLL.toNanos() * (pauseMax / TICK.toNanos()); ; pause = Math.min(2 * pause, pauseMax)) {
+        int scale = Math.max(1, pids().size() / JVMS_POLLED_PER_TICK);
+        Backoff polls = Backoff.of(FIRST_POLL.multipliedBy(scale), TICK.multipliedBy(scale));
+        for (long pause = polls.firstNanos(); ; pause = polls.nextNanos(pause)) {
             Optional<String> lacking = lack.apply(sample());
             cpuSeconds();
             if (lacking.isEmpty()) {

@@ -7,6 +7,7 @@ import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.FrameTypes;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.tree.backoff.Backoff;
 import java.io.DataInputStream;
 import java.io.EOFException;
 import java.io.IOException;
@@ -23,7 +24,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
@@ -39,8 +39,7 @@ public final class IssuerClient {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int READ_MILLIS = 10_000;
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
-    private static final long FIRST_PAUSE_MILLIS = 500;
-    private static final long PAUSE_MILLIS_MAX = 8_000;
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     private final IssuerLocation issuer;
 
@@ -71,7 +70,7 @@ public final class IssuerClient {
     public EnrolResponse.Granted request(byte[] request, Duration patience, Consumer<String> waiting)
             throws EnrolException {
         long endNanos = System.nanoTime() + patience.toNanos();
-        for (long pause = FIRST_PAUSE_MILLIS; ; pause = Math.min(2 * pause, PAUSE_MILLIS_MAX)) {
+        for (int attempt = 0; ; attempt++) {
             try {
                 return request(request);
             } catch (EnrolException e) {
@@ -81,14 +80,13 @@ public final class IssuerClient {
                         || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
-                if (pause == FIRST_PAUSE_MILLIS) {
+                if (attempt == 0) {
                     waiting.accept(String.valueOf(e.getMessage()));
                 }
+                long pauseNanos = BACKOFF.delayNanos(attempt);
                 // Randomised, because a whole fleet may have started at once.
-                LockSupport.parkNanos(Math.min(
-                        leftNanos,
-                        TimeUnit.MILLISECONDS.toNanos(
-                                ThreadLocalRandom.current().nextLong(pause, 2 * pause))));
+                LockSupport.parkNanos(
+                        Math.min(leftNanos, ThreadLocalRandom.current().nextLong(pauseNanos, 2 * pauseNanos)));
             }
         }
     }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.group.events.GroupEvents;
 import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GroupLifecycle<F extends GroupFeatures> {
     private static final Logger LOG = LoggerFactory.getLogger(GroupLifecycle.class);
+    private static final Backoff REJOIN = Backoff.of(Duration.ofSeconds(1), Duration.ofMinutes(1));
 
     /** A session that lasts this long is stable. By then its neighbours have announced all transfers that are still on offer. */
     private static final Duration STABLE_AFTER = Duration.ofMinutes(1);
@@ -61,7 +63,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
 
     // Guarded by this object's lock, under which neither the event log nor the node is called: both have locks of their
     // own.
-    private final RejoinBackoff backoff = new RejoinBackoff();
+    private int rejoinAttempts;
     /** Sessions that have not released all their resources. */
     private int sessionCount = 1;
     /** Whether the application is leaving the group or the node is stopping. */
@@ -217,7 +219,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             if (leaving) {
                 return;
             }
-            delay = backoff.next();
+            delay = Duration.ofNanos(REJOIN.delayNanos(rejoinAttempts++));
         }
         wiring.sessions().later(Duration.ZERO, system -> rejoin(system, cause, delay));
     }
@@ -231,7 +233,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
             LOG.error("cannot rejoin group {}; retrying in {}", wiring.name(), Durations.text(delay), e);
             Duration nextDelay;
             synchronized (this) {
-                nextDelay = backoff.next();
+                nextDelay = Duration.ofNanos(REJOIN.delayNanos(rejoinAttempts++));
             }
             wiring.sessions().later(delay, current -> rejoin(current, cause, nextDelay));
             return;
@@ -278,7 +280,7 @@ public final class GroupLifecycle<F extends GroupFeatures> {
     private void checkStable(GroupSession<F> started) {
         if (started.isHealthy()) {
             synchronized (this) {
-                backoff.reset();
+                rejoinAttempts = 0;
             }
             wiring.listener().stable();
         }

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.topicstore;
 
+import dev.banyan.tree.backoff.Backoff;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -10,8 +10,7 @@ import java.util.Queue;
 
 /** Lists the stores for one subscription, in passes. Passes become rare while nothing suggests that live delivery has missed a stream. */
 final class StoreListing {
-    private static final Duration PAUSE_MIN = Duration.ofMillis(250);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(16);
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
 
     interface Owner {
         /** Takes one page. For {@code forgotten}, see {@link ReadPosition#advance}. */
@@ -81,7 +80,7 @@ final class StoreListing {
             List<KnownStore> stores = context.catalog.of(position.key);
             stores.stream().filter(KnownStore::online).forEach(remaining::add);
             complete = stores.stream().allMatch(store -> store.online() || !context.catalog.isAwaited(store));
-            pause = pause.isZero() ? PAUSE_MIN : Collections.min(List.of(PAUSE_MAX, pause.multipliedBy(2)));
+            pause = Duration.ofNanos(BACKOFF.nextNanos(pause.toNanos()));
         }
         KnownStore store = remaining.peek();
         if (store == null) {
@@ -107,7 +106,7 @@ final class StoreListing {
             }
         } else {
             complete = false;
-            pause = PAUSE_MIN;
+            pause = Duration.ofNanos(BACKOFF.firstNanos());
             remaining.remove();
         }
         if (remaining.isEmpty()) {

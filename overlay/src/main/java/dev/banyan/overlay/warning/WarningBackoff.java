@@ -1,5 +1,6 @@
 package dev.banyan.overlay.warning;
 
+import dev.banyan.tree.backoff.Backoff;
 import java.time.Duration;
 
 /**
@@ -27,7 +28,9 @@ public final class WarningBackoff {
 
     /** Returns the interval that follows this one, for callers that schedule their warnings themselves. */
     public static long nextIntervalNanos(long intervalNanos) {
-        return intervalNanos >= INTERVAL_MAX_NANOS ? intervalNanos : Math.min(INTERVAL_MAX_NANOS, 2 * intervalNanos);
+        return intervalNanos >= INTERVAL_MAX_NANOS
+                ? intervalNanos
+                : Math.min(INTERVAL_MAX_NANOS, Backoff.doubled(intervalNanos, 1));
     }
 
     /** Records an occurrence at a monotonic time, and returns whether to log it. */

@@ -2,6 +2,7 @@ package dev.banyan.tree.attach;
 
 import dev.banyan.tree.attach.Children.Child;
 import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.latency.FalseAlarms;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
@@ -108,7 +109,7 @@ final class Improvement {
     }
 
     long intervalNanos() {
-        long interval = context.settings.improveInterval().toNanos() << Math.min(fruitless, MAX_SHIFT);
+        long interval = Backoff.doubled(context.settings.improveInterval().toNanos(), Math.min(fruitless, MAX_SHIFT));
         long most = Math.max(
                 context.settings.improveInterval().toNanos(),
                 context.settings.improveIntervalMax().toNanos());

@@ -1,5 +1,6 @@
 package dev.banyan.tree.attach;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.Effect;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.PlaceReason;
@@ -637,8 +638,9 @@ final class ParentSearch {
         }
         phase = Phase.WAITING;
         deadlineNanos = context.now()
-                + context.jittered(context.patient(context.settings.retryDelay())
-                        << Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0)));
+                + context.jittered(Backoff.doubled(
+                        context.patient(context.settings.retryDelay()),
+                        Math.min(round, MAX_ROUND_SHIFT + (context.starved ? 1 : 0))));
         round++;
         int fullMembers = redirects.size();
         redirects.clear();

@@ -1,6 +1,7 @@
 package dev.banyan.tree.attach;
 
 import dev.banyan.tree.attach.Children.Child;
+import dev.banyan.tree.backoff.Backoff;
 
 /**
  * Repairs the roster when it disagrees with a child about the size of that child's subtree. Reports carry only changes, so a member that was
@@ -70,7 +71,7 @@ final class RosterAudit {
     }
 
     private long limitNanos(Dispute dispute) {
-        return (GRACES * roster.graceNanos()) << dispute.requests;
+        return Backoff.doubled(GRACES * roster.graceNanos(), dispute.requests);
     }
 
     long nextWakeNanos() {

@@ -1,5 +1,6 @@
 package dev.banyan.tree.attach;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeEvent;
@@ -131,7 +132,7 @@ final class SiteDuty {
 
     private long intervalNanos() {
         int doublings = Math.min(DOUBLINGS_MAX, Math.max(0, rounds - PROMPT_ROUNDS));
-        return (ROUND_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_ROUND)) << doublings;
+        return Backoff.doubled(ROUND_NANOS * Math.max(1, parts.roster.size() / MEMBERS_PER_ROUND), doublings);
     }
 
     /** Returns whether another round is needed. */

@@ -1,5 +1,6 @@
 package dev.banyan.tree.nice;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -270,7 +271,7 @@ final class Join {
             return;
         }
         long shortest = state.queryTimeoutNanos() / 4;
-        long pause = shortest << Math.min(failures, MAX_BACKOFF_DOUBLINGS);
+        long pause = Backoff.doubled(shortest, Math.min(failures, MAX_BACKOFF_DOUBLINGS));
         failures++;
         step = Step.PAUSED;
         deadlineNanos = state.now + pause / 2 + (long) (state.random.nextDouble() * pause);

@@ -24,6 +24,9 @@ class PackageDirectionTest {
     private static final String WARNING = "overlay.warning";
 
     /** Every package may use it. */
+    private static final String BACKOFF = "tree.backoff";
+
+    /** Every package may use it. */
     private static final String DIGEST = "overlay.digest";
 
     /** Every package may use it, except the pure cores. */
@@ -111,6 +114,7 @@ class PackageDirectionTest {
                         "tree.actor",
                         "tree.protocol"),
                 Part.of("overlay.security", "tree.config"),
+                Part.of(BACKOFF),
                 Part.of(DIGEST),
                 Part.of(DURABLE),
                 Part.of(LAZY),
@@ -829,6 +833,7 @@ class PackageDirectionTest {
                 .resideInAPackage(Product.PACKAGE + "." + part.name())
                 .should()
                 .onlyDependOnClassesThat(foreign()
+                        .or(residesIn(BACKOFF))
                         .or(residesIn(DIGEST))
                         .or(residesIn(DURABLE))
                         .or(residesIn(LAZY))

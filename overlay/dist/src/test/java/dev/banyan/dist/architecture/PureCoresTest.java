@@ -62,6 +62,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class PureCoresTest {
     private static final String[] CORE_PACKAGES = {
         "dev.banyan.tree.protocol",
+        "dev.banyan.tree.backoff",
         "dev.banyan.tree.latency",
         "dev.banyan.tree.roster",
         "dev.banyan.tree.site",

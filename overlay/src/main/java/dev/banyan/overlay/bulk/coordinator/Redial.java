@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.TreeProtocol;
 
 /** When a bulk link is to be dialled: at once, again after waits that double while it does not hold, and not once it is done. */
@@ -12,7 +13,9 @@ final class Redial {
     }
 
     private State state = State.DOWN;
-    private int failures;
+    /** The delay after the latest failure; 0 if there was none since the link was last stable. */
+    private long delayNanos;
+
     private long dueNanos = Long.MIN_VALUE;
     private long upNanos;
 
@@ -47,14 +50,13 @@ final class Redial {
         }
     }
 
-    void closed(long nowNanos, long minNanos, long maxNanos) {
+    void closed(long nowNanos, Backoff backoff) {
         if (state == State.DOWN || state == State.DONE) {
             return;
         }
-        boolean held = state == State.UP && nowNanos - upNanos >= maxNanos;
-        failures = held ? 0 : Math.min(failures + 1, 30);
-        long wait = Math.min(maxNanos, minNanos << Math.max(0, failures - 1));
+        boolean held = state == State.UP && nowNanos - upNanos >= backoff.maxNanos();
+        delayNanos = held ? 0 : backoff.nextNanos(delayNanos);
         state = State.DOWN;
-        dueNanos = nowNanos + (wait <= 0 ? maxNanos : wait);
+        dueNanos = nowNanos + (held ? backoff.firstNanos() : delayNanos);
     }
 }

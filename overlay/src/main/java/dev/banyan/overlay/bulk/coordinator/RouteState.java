@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.Route;
 import dev.banyan.overlay.bulk.plan.StripePlan;
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
@@ -13,8 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One node's state of a plan that is distributed as routes. */
 final class RouteState {
-    private static final long RETRY_NANOS_MIN = Duration.ofMillis(500).toNanos();
-    private static final long RETRY_NANOS_MAX = Duration.ofSeconds(16).toNanos();
+    private static final Backoff RETRY = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(16));
 
     /** The newest plan that this node has heard of, without routes; null if there is none, or a whole plan has replaced it. */
     TransferMessage.@Nullable Routes newest;
@@ -29,7 +29,7 @@ final class RouteState {
     final Set<NodeId> wanted = new LinkedHashSet<>(0);
 
     private long askNanos = TreeProtocol.NEVER;
-    private long retryNanos = RETRY_NANOS_MIN;
+    private long retryNanos = RETRY.firstNanos();
 
     /** This node asks for its route at that time, unless it has a usable one by then. */
     void askAt(long nanos) {
@@ -39,7 +39,7 @@ final class RouteState {
     /** This node has a route and needs no other. */
     void satisfied() {
         askNanos = TreeProtocol.NEVER;
-        retryNanos = RETRY_NANOS_MIN;
+        retryNanos = RETRY.firstNanos();
     }
 
     long askNanos() {
@@ -48,7 +48,7 @@ final class RouteState {
 
     void asked(long nowNanos) {
         askNanos = nowNanos + retryNanos;
-        retryNanos = Math.min(RETRY_NANOS_MAX, 2 * retryNanos);
+        retryNanos = RETRY.nextNanos(retryNanos);
     }
 
     /** A whole plan is in force. */

@@ -11,6 +11,7 @@ import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.Effects;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.Member;
@@ -150,10 +151,8 @@ public final class TransferCoordinator {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
             transfer.redial(peer)
-                    .ifPresent(redial -> redial.closed(
-                            nowNanos,
-                            settings.redialMin().toNanos(),
-                            settings.redialMax().toNanos()));
+                    .ifPresent(
+                            redial -> redial.closed(nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
             transfer.linkTimeout.linkClosed(peer);
             switch (closing) {
                 case ORDERLY -> {}

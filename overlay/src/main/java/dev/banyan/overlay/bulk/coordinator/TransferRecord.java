@@ -6,6 +6,7 @@ import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -275,7 +276,7 @@ final class TransferRecord {
         } else if (againNanos == TreeProtocol.NEVER) {
             againNanos = nowNanos + againWaitNanos;
         } else if (nowNanos >= againNanos) {
-            againWaitNanos *= 2;
+            againWaitNanos = Backoff.doubled(againWaitNanos, 1);
             againNanos = nowNanos + againWaitNanos;
             for (NodeId peer : neighbourhood.peers()) {
                 if (!partners.containsKey(peer)) {

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -183,7 +184,10 @@ final class Pulls {
                 index,
                 link.number,
                 state.nowNanos
-                        + (state.patienceNanos(state.settings.requestTimeout().toNanos()) << lateInARow));
+                        + Backoff.doubled(
+                                state.patienceNanos(
+                                        state.settings.requestTimeout().toNanos()),
+                                lateInARow));
         state.counters.requestedChunks++;
         requests.computeIfAbsent(link.number, number -> new ArrayList<>()).add(index);
         return true;

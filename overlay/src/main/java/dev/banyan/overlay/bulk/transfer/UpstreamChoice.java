@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -296,7 +297,7 @@ final class UpstreamChoice {
     /** What is behind a pure relay does not show. It may be a long way, so each of them gets more time until one brings something. */
     private long idleNanos(int stripe, BulkPeer current) {
         long nanos = state.patienceNanos(stripe, state.settings.upstreamIdle().toNanos());
-        return current.pureRelay ? nanos << Math.min(VAIN_MAX, turns[stripe].vain) : nanos;
+        return current.pureRelay ? Backoff.doubled(nanos, Math.min(VAIN_MAX, turns[stripe].vain)) : nanos;
     }
 
     /**

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy.core;
 
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Objects;
@@ -163,7 +164,7 @@ final class Switcher {
     }
 
     private void failed(long nowNanos) {
-        retryNanos = nowNanos + (FIRST_RETRY_NANOS << retries);
+        retryNanos = nowNanos + Backoff.doubled(FIRST_RETRY_NANOS, retries);
         permit.failed(nowNanos);
     }
 

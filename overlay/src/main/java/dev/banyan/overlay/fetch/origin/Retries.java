@@ -1,5 +1,6 @@
 package dev.banyan.overlay.fetch.origin;
 
+import dev.banyan.tree.backoff.Backoff;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
@@ -14,8 +15,7 @@ public final class Retries {
     private static final Duration OVERLOADED_MAX = Duration.ofSeconds(10);
 
     private static final Duration INTERRUPTED_MAX = Duration.ofMinutes(1);
-    private static final Duration PAUSE_MIN = Duration.ofMillis(500);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(8);
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     private final Duration retryAfterMax;
     private final boolean reportsEarly;
@@ -23,7 +23,7 @@ public final class Retries {
     /** When that position was reached, or the first failure occurred. */
     private long sinceNanos;
 
-    private Duration pause = PAUSE_MIN;
+    private int failures;
 
     private Retries(Duration retryAfterMax, boolean reportsEarly) {
         this.retryAfterMax = retryAfterMax;
@@ -49,7 +49,7 @@ public final class Retries {
         if (bytes > position) {
             position = bytes;
             sinceNanos = nowNanos;
-            pause = PAUSE_MIN;
+            failures = 0;
         }
     }
 
@@ -74,8 +74,7 @@ public final class Retries {
             boolean answered, Optional<Duration> retryAfter, long bytes, long nowNanos) {
         came(bytes, nowNanos);
         Duration waited = Duration.ofNanos(nowNanos - sinceNanos);
-        Duration backOff = pause;
-        pause = pause.multipliedBy(2).compareTo(PAUSE_MAX) < 0 ? pause.multipliedBy(2) : PAUSE_MAX;
+        Duration backOff = Duration.ofNanos(BACKOFF.delayNanos(failures++));
         boolean isEarly = reportsEarly && bytes == 0;
         if (retryAfter.isPresent()) {
             Duration wait = retryAfter.get().compareTo(backOff) > 0 ? retryAfter.get() : backOff;

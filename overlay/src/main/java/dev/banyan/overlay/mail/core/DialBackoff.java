@@ -1,20 +1,19 @@
 package dev.banyan.overlay.mail.core;
 
+import dev.banyan.tree.backoff.Backoff;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 
 /** Randomised exponential back-off for peers whose last dial failed. */
 final class DialBackoff {
-    private static final long FIRST_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
-
     /** Up to 8 s, so that a healed partition is noticed soon. */
-    private static final int DOUBLINGS_MAX = 5;
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(8));
 
     private static final int PEERS_MAX = 256;
 
-    private record Failure(long incarnation, int doublings, long untilNanos) {}
+    private record Failure(long incarnation, long waitNanos, long untilNanos) {}
 
     private final RandomGenerator random;
 
@@ -33,10 +32,9 @@ final class DialBackoff {
 
     void failed(long nowNanos, Route route, long incarnation) {
         Failure before = failures.remove(route);
-        int doublings = before == null ? 0 : Math.min(DOUBLINGS_MAX, before.doublings() + 1);
-        long wait = FIRST_NANOS << doublings;
+        long wait = BACKOFF.nextNanos(before == null ? 0 : before.waitNanos());
         long newest = before == null ? incarnation : Math.max(incarnation, before.incarnation());
-        failures.put(route, new Failure(newest, doublings, nowNanos + wait / 2 + random.nextLong(wait / 2)));
+        failures.put(route, new Failure(newest, wait, nowNanos + wait / 2 + random.nextLong(wait / 2)));
         if (failures.size() > PEERS_MAX) {
             failures.remove(failures.keySet().iterator().next());
         }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.membership.core;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.Effects;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ final class ProbeSchedule {
     /** With so many nodes in reach, one of them soon has a cluster, and the scan slows to one address per pause. */
     private static final int OPEN_MAX = 12;
 
-    private final long pauseNanosMax;
+    private final Backoff pauses;
     private final SplittableRandom random;
     private final Effects<MembershipEffect> effects;
     private final Set<String> checking = new LinkedHashSet<>();
@@ -42,7 +43,7 @@ final class ProbeSchedule {
 
     /** @param pauseMax longest pause between two passes, and how long an open address may stay silent */
     ProbeSchedule(Duration pauseMax, long seed, Effects<MembershipEffect> effects) {
-        this.pauseNanosMax = pauseMax.toNanos();
+        this.pauses = Backoff.of(FIRST_PAUSE, pauseMax);
         this.random = new SplittableRandom(seed);
         this.effects = effects;
     }
@@ -53,7 +54,7 @@ final class ProbeSchedule {
         open.clear();
         next = 0;
         dueNanos = nowNanos;
-        pauseNanos = Math.min(FIRST_PAUSE.toNanos(), pauseNanosMax);
+        pauseNanos = pauses.firstNanos();
     }
 
     /**
@@ -64,7 +65,7 @@ final class ProbeSchedule {
     void probe(long nowNanos, List<String> addresses) {
         int always = Math.min(PROBED_AT_ONCE, addresses.size());
         Set<String> probed = new LinkedHashSet<>(addresses.subList(0, always));
-        open.values().removeIf(heardNanos -> nowNanos - heardNanos > pauseNanosMax);
+        open.values().removeIf(heardNanos -> nowNanos - heardNanos > pauses.maxNanos());
         for (String address : open.keySet().stream().limit(PROBED_AT_ONCE).toList()) {
             open.put(address, open.remove(address));
             probed.add(address);
@@ -80,13 +81,13 @@ final class ProbeSchedule {
             if (next >= addresses.size()) {
                 next = 0;
                 dueNanos = nowNanos + randomised(pauseNanos);
-                pauseNanos = Math.min(2 * pauseNanos, pauseNanosMax);
+                pauseNanos = pauses.nextNanos(pauseNanos);
                 break;
             }
             String address = addresses.get(next++);
             if (!open.containsKey(address) && checking.add(address)) {
                 due.add(address);
-                dueNanos = open.size() < OPEN_MAX ? dueNanos + CHECK_NANOS : nowNanos + randomised(pauseNanosMax);
+                dueNanos = open.size() < OPEN_MAX ? dueNanos + CHECK_NANOS : nowNanos + randomised(pauses.maxNanos());
             }
         }
         if (!due.isEmpty()) {

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.node.time;
 
+import dev.banyan.tree.backoff.Backoff;
 import java.time.Duration;
 
 /**
@@ -17,17 +18,15 @@ final class Starvation {
     private static final int LAG_WEIGHT = 4;
 
     /** How long starvation outlasts its last evidence. It doubles whenever starvation returns soon, because doing less may be what ended it. */
-    private static final long HOLD_MIN_NANOS = Duration.ofSeconds(5).toNanos();
-
-    private static final long HOLD_MAX_NANOS = Duration.ofSeconds(80).toNanos();
+    private static final Backoff HOLD = Backoff.of(Duration.ofSeconds(5), Duration.ofSeconds(80));
 
     private volatile boolean starved;
     private long meanLagNanos;
-    private long holdNanos = HOLD_MIN_NANOS;
+    private long holdNanos = HOLD.firstNanos();
     private long calmFromNanos;
 
     Starvation(long nowNanos) {
-        this.calmFromNanos = nowNanos - HOLD_MAX_NANOS;
+        this.calmFromNanos = nowNanos - HOLD.maxNanos();
     }
 
     /** Records a tick that was due at {@code dueNanos}. */
@@ -36,8 +35,8 @@ final class Starvation {
         meanLagNanos += (Math.min(lagNanos, LAG_CAP_NANOS) - meanLagNanos) / LAG_WEIGHT;
         if (meanLagNanos >= STARVED_LAG_NANOS) {
             if (!starved) {
-                boolean relapse = nowNanos - calmFromNanos < HOLD_MAX_NANOS;
-                holdNanos = relapse ? Math.min(HOLD_MAX_NANOS, 2 * holdNanos) : HOLD_MIN_NANOS;
+                boolean relapse = nowNanos - calmFromNanos < HOLD.maxNanos();
+                holdNanos = relapse ? HOLD.nextNanos(holdNanos) : HOLD.firstNanos();
             }
             calmFromNanos = nowNanos + holdNanos;
         }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.seed.core;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -21,8 +22,7 @@ final class SeedSearch {
     static final long ANNOUNCE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
     static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-    private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-    private static final int DOUBLINGS_MAX = 6;
+    private static final Backoff BACKOFF = new Backoff(TimeUnit.MILLISECONDS.toNanos(500), WAIT_MAX_NANOS);
 
     /** How long a member searches among its contacts before it asks for others. */
     private static final long CONTACTS_PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(8);
@@ -132,18 +132,18 @@ final class SeedSearch {
             fromSeeds = ANNOUNCED_AT_ONCE;
             fromOthers = 1;
             // The first announcements follow each other quickly: after a simultaneous start there are many trees.
-            askNanos = nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, randomised(backOffNanos() * 4));
+            askNanos = nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, randomised(BACKOFF.delayNanos(round) * 4));
         } else if (answeredInRound) {
             // The node has contacts and is searching among them, so one seed suffices.
             fromSeeds = 1;
             fromOthers = 0;
-            askNanos = nowNanos + randomised(backOffNanos());
+            askNanos = nowNanos + randomised(BACKOFF.delayNanos(round));
         } else {
             fromSeeds = Math.min(seeds.size(), round == 0 ? ASKED_AT_ONCE : Math.max(1, ASKED_AT_ONCE - others.size()));
             fromOthers = ASKED_AT_ONCE - fromSeeds;
-            askNanos = nowNanos + randomised(backOffNanos());
+            askNanos = nowNanos + randomised(BACKOFF.delayNanos(round));
         }
-        round = Math.min(round + 1, DOUBLINGS_MAX);
+        round++;
         answeredInRound = false;
         named.clear();
         List<SeedAddress> due = new ArrayList<>();
@@ -154,10 +154,6 @@ final class SeedSearch {
             due.add(others.get(Math.floorMod(otherTurn++, others.size())));
         }
         return due;
-    }
-
-    private long backOffNanos() {
-        return Math.min(WAIT_MAX_NANOS, FIRST_WAIT_NANOS << round);
     }
 
     /** Between half of that time and all of it. */
@@ -185,7 +181,7 @@ final class SeedSearch {
     /** A seed is busy, or admits no edge nodes yet. */
     void deferred(long nowNanos, long waitNanos) {
         if (position == Position.SEARCHING && !answeredInRound) {
-            long wait = Math.max(FIRST_WAIT_NANOS, Math.min(waitNanos, WAIT_MAX_NANOS));
+            long wait = Math.max(BACKOFF.firstNanos(), Math.min(waitNanos, WAIT_MAX_NANOS));
             askNanos = nowNanos + wait + random.nextLong(wait / 4);
         }
     }

@@ -1,22 +1,21 @@
 package dev.banyan.overlay.seed.core;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /** Schedules the checks by which an edge node that is in no group knows whether a seed would admit it. */
 final class SeedWatch {
-    /** Most nodes join a group within this time, and never send a check. */
-    private static final long FIRST_WAIT_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
-
-    private static final long WAIT_MAX_NANOS = TimeUnit.SECONDS.toNanos(10);
+    /** Most nodes join a group within the first delay, and never send a check. */
+    private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(10));
 
     /** The sequence number of the latest check, by configured seed. */
     private final Map<String, Long> asked = new TreeMap<>();
 
-    private long waitNanos = FIRST_WAIT_NANOS;
+    private long waitNanos = BACKOFF.firstNanos();
     private long dueNanos = TreeProtocol.NEVER;
 
     void start(long nowNanos) {
@@ -35,7 +34,7 @@ final class SeedWatch {
         if (nowNanos < dueNanos) {
             return false;
         }
-        waitNanos = Math.min(2 * waitNanos, WAIT_MAX_NANOS);
+        waitNanos = BACKOFF.nextNanos(waitNanos);
         dueNanos = nowNanos + waitNanos;
         return true;
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.state.core;
 
+import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -82,7 +83,8 @@ final class PendingQueries {
         }
         if (waveOver) {
             inquiry.waveOver = true;
-            long pauseNanos = Math.max(PAUSE_NANOS << (inquiry.waves - 1), nowNanos - inquiry.waveStartNanos);
+            long pauseNanos =
+                    Math.max(Backoff.doubled(PAUSE_NANOS, inquiry.waves - 1), nowNanos - inquiry.waveStartNanos);
             inquiry.againNanos = Math.min(inquiry.againNanos, nowNanos + pauseNanos);
         } else if (!news.isEmpty()) {
             inquiry.againNanos = Math.max(inquiry.againNanos, nowNanos + PROGRESS_NANOS);

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.transfer;
 
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.text.Format;
+import dev.banyan.tree.backoff.Backoff;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
@@ -42,7 +43,7 @@ final class StallDetector {
         if (stalledNanos < warnAfterNanos) {
             return Optional.empty();
         }
-        warnAfterNanos *= 2;
+        warnAfterNanos = Backoff.doubled(warnAfterNanos, 1);
         return Optional.of("no progress for "
                 + Format.duration(Duration.ofNanos(stalledNanos).truncatedTo(ChronoUnit.SECONDS)) + "; "
                 + waitsFor(report));
