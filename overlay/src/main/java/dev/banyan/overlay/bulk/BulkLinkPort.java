@@ -37,7 +37,9 @@ final class BulkLinkPort implements LinkListener {
 
     private static final ByteBuf EMPTY = Unpooled.EMPTY_BUFFER;
 
-    private final TransferRunner runner;
+    private final BulkLinkPorts links;
+    private final CoreDriver driver;
+    private final EventLoop loop;
     private final NodeId peer;
     private final LinkRole role;
     private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
@@ -49,20 +51,24 @@ final class BulkLinkPort implements LinkListener {
     private @Nullable Link link;
 
     /** @param remote present if the peer is in another site */
-    BulkLinkPort(TransferRunner runner, NodeId peer, LinkRole role, Optional<Remote> remote) {
+    BulkLinkPort(BulkLinkPorts links, TransferParts parts, NodeId peer, LinkRole role, Optional<Remote> remote) {
+        TransferRunner.Wiring wiring = parts.wiring();
         this.remote = remote;
-        this.runner = runner;
+        this.links = links;
+        this.driver = parts.driver();
+        this.loop = wiring.loop();
         this.peer = peer;
         this.role = role;
-        this.compression = runner.newHandshake();
-        this.pacers = Stream.concat(runner.pacers().stream(), remote.map(Remote::limit).stream())
-                .toList();
+        this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
+        Stream<Pacer> limits =
+                parts.file().isOriginal() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
+        this.pacers = Stream.concat(limits, remote.map(Remote::limit).stream()).toList();
     }
 
     /** That of the transfer: what comes in and what goes out wake no second thread. */
     @Override
     public Optional<EventLoop> loop() {
-        return Optional.of(runner.loop());
+        return Optional.of(loop);
     }
 
     @Override
@@ -72,7 +78,7 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public void opened(Link opened) {
-        runner.execute(() -> runner.opened(this, opened));
+        driver.execute(() -> links.opened(this, opened));
     }
 
     @Override
@@ -82,19 +88,19 @@ final class BulkLinkPort implements LinkListener {
             from.ignored();
             return;
         }
-        DecodedFrame incoming = runner.codec().decode(frame);
+        DecodedFrame incoming = links.codec().decode(frame);
         ByteBuf payload = frame.payload();
         incoming.accept(new DecodedFrame.Visitor() {
             @Override
             public void control(DecodedFrame.Control control) {
                 payload.release();
                 compression.stated(control.compression());
-                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> runner.received(BulkLinkPort.this, control.frame()));
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> links.received(BulkLinkPort.this, control.frame()));
             }
 
             @Override
             public void page(DecodedFrame.Page page) {
-                handOver(from, page.bytes(), payload, () -> runner.receivedPage(BulkLinkPort.this, page, payload));
+                handOver(from, page.bytes(), payload, () -> links.receivedPage(BulkLinkPort.this, page, payload));
             }
 
             @Override
@@ -107,7 +113,7 @@ final class BulkLinkPort implements LinkListener {
             public void compressionReply(DecodedFrame.CompressionReply reply) {
                 payload.release();
                 compression.stated(reply.support());
-                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> runner.drained(BulkLinkPort.this));
+                handOver(from, CONTROL_COST_BYTES, EMPTY, () -> links.drained(BulkLinkPort.this));
             }
 
             @Override
@@ -117,7 +123,7 @@ final class BulkLinkPort implements LinkListener {
                             new DecodedFrame.Malformed("chunk " + chunk.index() + " is compressed without agreement"));
                     return;
                 }
-                handOver(from, chunk.bytes(), payload, () -> runner.receivedChunk(BulkLinkPort.this, chunk, payload));
+                handOver(from, chunk.bytes(), payload, () -> links.receivedChunk(BulkLinkPort.this, chunk, payload));
             }
 
             @Override
@@ -130,41 +136,41 @@ final class BulkLinkPort implements LinkListener {
 
     private void handOver(Link from, int costBytes, ByteBuf payload, Runnable task) {
         long waiting = inboxBytes + costBytes;
-        if (waiting > runner.inboxLimitBytes()) {
+        if (waiting > links.inboxLimitBytes()) {
             payload.release();
             refuse(from, waiting + " unprocessed bytes exceed the credit of the link");
             return;
         }
         inboxBytes = waiting;
-        runner.execute(() -> {
+        driver.execute(() -> {
             inboxBytes -= costBytes;
             task.run();
         });
     }
 
     private void refuse(Link from, String reason) {
-        runner.execute(runner::countMalformed);
-        from.fail(LinkReason.MALFORMED_FRAME, "bulk link of " + runner.header().id() + ": " + reason);
+        driver.execute(links::countMalformed);
+        from.fail(LinkReason.MALFORMED_FRAME, "bulk link of " + driver.header().id() + ": " + reason);
     }
 
     @Override
     public void drained(Link from) {
-        runner.executeInThisTurn(() -> runner.drained(this));
+        driver.executeInThisTurn(() -> links.drained(this));
     }
 
     @Override
     public void suspected(Link from) {
-        runner.execute(() -> runner.suspected(this, true));
+        driver.execute(() -> links.suspected(this, true));
     }
 
     @Override
     public void recovered(Link from) {
-        runner.execute(() -> runner.suspected(this, false));
+        driver.execute(() -> links.suspected(this, false));
     }
 
     @Override
     public void closed(LinkEnd end) {
-        runner.execute(() -> runner.closed(this, end));
+        driver.execute(() -> links.closed(this, end));
     }
 
     NodeId peer() {

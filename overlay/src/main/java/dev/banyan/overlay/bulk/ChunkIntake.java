@@ -33,27 +33,18 @@ final class ChunkIntake {
     private record Payload(ByteBuf frame, boolean compressed) {}
 
     /** @param moreToCome whether the file lacks more than what was received */
-    ChunkIntake(
-            TransferHeader header,
-            DiskQueue disk,
-            ChunkWrites writes,
-            BooleanSupplier moreToCome,
-            ChunkMemory memory,
-            Pages pages,
-            TransferMeter meter,
-            TransferRunner.Wiring wiring,
-            Consumer<TransferCore.Call> calls) {
-        this.header = header;
-        this.disk = disk;
+    ChunkIntake(TransferParts parts, ChunkWrites writes, BooleanSupplier moreToCome, ChunkMemory memory) {
+        this.header = parts.driver().header();
+        this.disk = parts.disk();
         this.writes = writes;
         this.moreToCome = moreToCome;
         this.memory = memory;
-        this.pages = pages;
-        this.meter = meter;
-        this.nanoClock = wiring.nanoClock();
-        this.allocator = wiring.allocator();
-        this.calls = calls;
-        this.checksAtOnce = header.chunkBytes() <= wiring.settings().checkAtOnceBytes();
+        this.pages = parts.pages();
+        this.meter = parts.meter();
+        this.nanoClock = parts.wiring().nanoClock();
+        this.allocator = parts.wiring().allocator();
+        this.calls = parts.driver()::batch;
+        this.checksAtOnce = header.chunkBytes() <= parts.wiring().settings().checkAtOnceBytes();
     }
 
     /** Takes over the reference to a received payload; the answer is the handle by which the core speaks of it. */

@@ -27,20 +27,14 @@ final class ChunkSender {
     private final Map<Integer, List<Outgoing>> reading = new HashMap<>();
     private final Map<Integer, List<Outgoing>> compressing = new HashMap<>();
 
-    ChunkSender(
-            TransferRunner.Wiring wiring,
-            TransferFile file,
-            DiskQueue disk,
-            ChunkMemory memory,
-            TransferMeter meter,
-            Consumer<TransferCore.Call> calls) {
-        this.wiring = wiring;
+    ChunkSender(TransferParts parts, ChunkMemory memory) {
+        this.wiring = parts.wiring();
         this.policy = new CompressionPolicy(wiring.settings().patch());
-        this.file = file;
-        this.disk = disk;
+        this.file = parts.file();
+        this.disk = parts.disk();
         this.memory = memory;
-        this.meter = meter;
-        this.calls = calls;
+        this.meter = parts.meter();
+        this.calls = parts.driver()::batch;
     }
 
     /** One chunk on its way to one link. */

@@ -4,9 +4,7 @@ import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.Link;
-import dev.banyan.overlay.link.frame.LinkReason;
 import io.netty.buffer.ByteBuf;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,41 +12,43 @@ import org.jspecify.annotations.Nullable;
 final class TransferEffectRunner implements TransferEffect.Visitor {
     private final TransferRunner runner;
     private final TransferRunner.Wiring wiring;
-    private final Map<Integer, BulkLinkPort> ports;
+    private final CoreDriver driver;
+    private final BulkLinkPorts links;
     private final TransferFile file;
     private final DiskQueue disk;
     private final Pages pages;
     private final ChunkIntake intake;
     private final Recovery recovery;
     private final ChunkSender sender;
-    private final AwaitedPages awaited;
+    private final GrowingContent growing;
+    private final ProgressPublisher progress;
 
     TransferEffectRunner(
             TransferRunner runner,
-            TransferRunner.Wiring wiring,
-            Map<Integer, BulkLinkPort> ports,
-            TransferFile file,
-            DiskQueue disk,
-            Pages pages,
+            TransferParts parts,
+            BulkLinkPorts links,
             ChunkIntake intake,
             Recovery recovery,
             ChunkSender sender,
-            AwaitedPages awaited) {
+            GrowingContent growing,
+            ProgressPublisher progress) {
         this.runner = runner;
-        this.wiring = wiring;
-        this.ports = ports;
-        this.file = file;
-        this.disk = disk;
-        this.pages = pages;
+        this.wiring = parts.wiring();
+        this.driver = parts.driver();
+        this.links = links;
+        this.file = parts.file();
+        this.disk = parts.disk();
+        this.pages = parts.pages();
         this.intake = intake;
         this.recovery = recovery;
         this.sender = sender;
-        this.awaited = awaited;
+        this.growing = growing;
+        this.progress = progress;
     }
 
     @Override
     public void sendFrame(TransferEffect.SendFrame effect) {
-        BulkLinkPort port = ports.get(effect.link());
+        BulkLinkPort port = links.get(effect.link());
         Link link = linkOf(effect.link());
         if (port != null && link != null) {
             send(
@@ -67,7 +67,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     }
 
     private @Nullable Link linkOf(int number) {
-        BulkLinkPort port = ports.get(number);
+        BulkLinkPort port = links.get(number);
         return port == null ? null : port.link();
     }
 
@@ -81,7 +81,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void sendChunk(TransferEffect.SendChunk effect) {
-        BulkLinkPort port = ports.get(effect.link());
+        BulkLinkPort port = links.get(effect.link());
         if (port != null) {
             sender.send(port, effect.index());
         }
@@ -112,19 +112,19 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     public void makePage(TransferEffect.MakePage effect) {
         int page = effect.page();
         if (file.grows()) {
-            awaited.await(page);
+            growing.await(page);
             return;
         }
         disk.run(
                 () -> pages.build(page, file.fingerprints(page)),
                 frame -> {
                     pages.keep(page, frame);
-                    if (page == runner.header().pageCount() - 1) {
-                        wiring.listener().digested(runner.header(), pages.claimedFileDigest());
+                    if (page == driver.header().pageCount() - 1) {
+                        wiring.listener().digested(driver.header(), pages.claimedFileDigest());
                     }
-                    runner.handle((core, now) -> core.pageReady(now, page));
+                    driver.handle((core, now) -> core.pageReady(now, page));
                 },
-                e -> runner.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage()))));
+                e -> driver.handle((core, now) -> core.sourceFailed(now, String.valueOf(e.getMessage()))));
     }
 
     @Override
@@ -134,8 +134,8 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         if (ready.isDone()) {
             commit(source);
         } else {
-            var unused = ready.thenRun(() -> runner.execute(() -> {
-                if (!runner.isOver()) {
+            var unused = ready.thenRun(() -> driver.execute(() -> {
+                if (!driver.isOver()) {
                     commit(source);
                 }
             }));
@@ -143,57 +143,48 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     }
 
     private void commit(SourceCheck source) {
-        TransferHeader exact = runner.header();
+        TransferHeader exact = driver.header();
         recovery.whenInPlace(() -> disk.run(
                 () -> {
                     file.check(pages);
                     source.commit(exact, pages.fileDigest(), () -> {
-                        wiring.listener().sink().complete(runner.verified(), false);
+                        progress.publishComplete();
                         file.finish(wiring.listener()::naming);
                     });
                     return true;
                 },
-                done -> runner.handle(TransferCore::finished),
-                e -> runner.handle((core, now) -> core.finishFailed(now, String.valueOf(e.getMessage())))));
+                done -> driver.handle(TransferCore::finished),
+                e -> driver.handle((core, now) -> core.finishFailed(now, String.valueOf(e.getMessage())))));
     }
 
     @Override
     public void abandonFile(TransferEffect.AbandonFile effect) {
         intake.abandon();
-        recovery.abandon();
+        recovery.cancel();
         runner.closeFile();
     }
 
     @Override
     public void streamEnds(TransferEffect.StreamEnds effect) {
-        TransferHeader exact = runner.header();
+        TransferHeader exact = driver.header();
         file.endsAt(exact);
         pages.endsAt(exact, effect.end());
         recovery.endsAt(exact);
         if (file.isOriginal()) {
             wiring.listener().digested(exact, pages.claimedFileDigest());
         }
-        runner.publish();
+        progress.publish();
         wiring.listener().streamEnded();
     }
 
     @Override
     public void closeLink(TransferEffect.CloseLink effect) {
-        BulkLinkPort port = ports.remove(effect.link());
-        Link link = port == null ? null : port.link();
-        if (port == null || link == null) {
-            return;
-        }
-        sender.dropAll(port);
-        switch (effect.cause()) {
-            case TRANSFER_OVER, TOO_MANY_LINKS -> link.close(effect.reason());
-            case PROTOCOL_ERROR, BAD_CHUNKS -> link.fail(LinkReason.MALFORMED_FRAME, effect.reason());
-        }
+        links.close(effect);
     }
 
     @Override
     public void linkDone(TransferEffect.LinkDone effect) {
-        BulkLinkPort port = ports.get(effect.link());
+        BulkLinkPort port = links.get(effect.link());
         if (port != null) {
             wiring.listener().linkDone(port.peer());
         }
@@ -218,7 +209,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     public void progressed(TransferEffect.Progressed effect) {
         if (effect.state().isFinal()) {
             // Before the news itself: whoever hears of it looks at the figures.
-            runner.publish();
+            progress.publish();
         }
         wiring.listener().stateChanged(effect.state());
     }

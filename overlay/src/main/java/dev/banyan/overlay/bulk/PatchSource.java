@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.Bitmap;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -13,8 +14,6 @@ import java.util.BitSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * Restores the chunks of a transfer from a patch, and keeps neighbours from sending them meanwhile. Each chunk is verified against its digest page, so a wrong
  * base or patch only leaves chunks missing. On the transfer's event loop, except where noted.
  */
-final class PatchRestore {
-    private static final Logger LOG = LoggerFactory.getLogger(PatchRestore.class);
+final class PatchSource implements ChunkSource {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchSource.class);
 
     /** Verified and written in one task of the disk pool, unless a chunk is larger. */
     private static final int BATCH_BYTES = 1 << 20;
@@ -44,21 +43,10 @@ final class PatchRestore {
         OVER
     }
 
-    /** The parts of the runner that a restoration uses. */
-    record Wiring(
-            TransferRunner runner,
-            TransferRunner.Wiring node,
-            TransferFile file,
-            DiskQueue disk,
-            Pages pages,
-            TransferSavings savings) {}
-
-    private final Wiring wiring;
+    private final TransferParts parts;
+    private final Recovery recovery;
     private final TransferHeader header;
     private final PatchSupplier supplier;
-    private final IntPredicate lacks;
-    private final Consumer<BitSet> found;
-    private final Runnable fallBack;
     private final Alarm renewal;
     private final CompletableFuture<Void> over = new CompletableFuture<>();
 
@@ -69,26 +57,20 @@ final class PatchRestore {
     private boolean writing;
     private Runnable afterWrite = () -> {};
 
-    /**
-     * @param found is told the chunks that have been stored
-     * @param fallBack runs if chunks are missing in the end; it must replace what the core holds back
-     */
-    PatchRestore(Wiring wiring, IntPredicate lacks, Consumer<BitSet> found, Runnable fallBack) {
-        this.wiring = wiring;
-        this.header = wiring.runner().header();
-        this.supplier = wiring.node().listener().patches();
-        this.lacks = lacks;
-        this.found = found;
-        this.fallBack = fallBack;
-        this.renewal = new Alarm(wiring.node().loop(), wiring.node().nanoClock(), this::holdBack);
+    PatchSource(TransferParts parts, Recovery recovery) {
+        this.parts = parts;
+        this.recovery = recovery;
+        this.header = parts.driver().header();
+        this.supplier = parts.wiring().listener().patches();
+        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::holdBack);
     }
 
-    /** Requests the patch on the first call. Returns whether chunks are being held back for it. */
-    boolean begin() {
-        if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(lacks)) {
+    @Override
+    public boolean begin(IncomingFile copy) {
+        if (stage == Stage.IDLE && IntStream.range(0, header.chunkCount()).anyMatch(recovery::lacks)) {
             Optional<String> none = supplier.request(new Progress());
-            startNanos = wiring.node().nanoClock().getAsLong();
-            none.ifPresent(wiring.savings()::notPatched);
+            startNanos = parts.wiring().nanoClock().getAsLong();
+            none.ifPresent(parts.meter().savings()::notPatched);
             stage = none.isPresent() ? Stage.OVER : Stage.AWAITING_PATCH;
             holdBack();
         }
@@ -98,8 +80,8 @@ final class PatchRestore {
     /** The supplier bounds the wait for the patch, and the core's own patience bounds the wait for pages. */
     private void holdBack() {
         if (stage == Stage.AWAITING_PATCH || stage == Stage.RESTORING) {
-            wiring.runner().handle((core, now) -> core.mayHave(now, heldBack(now)));
-            renewal.at(wiring.node().nanoClock().getAsLong() + RENEWAL_NANOS);
+            recovery.tell((core, now) -> core.mayHave(now, heldBack(now)));
+            renewal.at(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
         }
     }
 
@@ -110,12 +92,17 @@ final class PatchRestore {
         return Bitmap.of(header.chunkCount(), chunks);
     }
 
-    void pageCame() {
-        if (stage != Stage.AWAITING_PAGES || patch == null || !wiring.pages().areAllHeld()) {
+    @Override
+    public void pageCame(int page) {
+        restoreIfReady();
+    }
+
+    private void restoreIfReady() {
+        if (stage != Stage.AWAITING_PAGES || patch == null || !parts.pages().areAllHeld()) {
             return;
         }
         stage = Stage.RESTORING;
-        patch.restore(new Batches(wiring.pages().snapshot(), patch.sizeBytes()))
+        patch.restore(new Batches(parts.pages().snapshot(), patch.sizeBytes()))
                 .whenComplete((done, failure) -> during(Stage.RESTORING, () -> whenWritten(() -> restored(failure))));
         holdBack();
     }
@@ -124,7 +111,7 @@ final class PatchRestore {
         if (stage != Stage.RESTORING) {
             return;
         }
-        int missing = lacking(0, header.chunkCount()).cardinality();
+        int missing = recovery.lacking(0, header.chunkCount()).cardinality();
         if (missing == 0) {
             cancel();
             return;
@@ -140,12 +127,12 @@ final class PatchRestore {
 
     private void giveUp(String reason) {
         cancel();
-        wiring.savings().notPatched(reason);
-        fallBack.run();
+        parts.meter().savings().notPatched(reason);
+        recovery.tryNextSource();
     }
 
-    /** Starts no further write. */
-    void cancel() {
+    @Override
+    public void cancel() {
         stage = Stage.OVER;
         renewal.cancel();
         if (over.complete(null)) {
@@ -153,8 +140,8 @@ final class PatchRestore {
         }
     }
 
-    /** Cancels, and runs the action when no write is in progress. */
-    void stop(Runnable action) {
+    @Override
+    public void finish(Runnable action) {
         cancel();
         whenWritten(action);
     }
@@ -167,15 +154,9 @@ final class PatchRestore {
         }
     }
 
-    private BitSet lacking(int from, int to) {
-        BitSet lacking = new BitSet();
-        IntStream.range(from, to).filter(lacks).forEach(lacking::set);
-        return lacking;
-    }
-
     /** Runs a task on the event loop, unless the stage has ended by then. Any thread. */
     private void during(Stage required, Runnable task) {
-        wiring.runner().execute(() -> {
+        parts.driver().execute(() -> {
             if (stage == required) {
                 task.run();
             }
@@ -185,9 +166,7 @@ final class PatchRestore {
     private final class Progress implements PatchSupplier.Listener {
         @Override
         public void expected() {
-            during(
-                    Stage.AWAITING_PATCH,
-                    () -> wiring.runner().handle((core, now) -> core.pagesWanted(now, header.pageCount())));
+            during(Stage.AWAITING_PATCH, () -> recovery.tell((core, now) -> core.pagesWanted(now, header.pageCount())));
         }
 
         @Override
@@ -195,7 +174,7 @@ final class PatchRestore {
             during(Stage.AWAITING_PATCH, () -> {
                 patch = arrived;
                 stage = Stage.AWAITING_PAGES;
-                pageCame();
+                restoreIfReady();
             });
         }
 
@@ -260,9 +239,9 @@ final class PatchRestore {
         }
 
         private void submit(ByteBuf batch, int first, CompletableFuture<Void> done) {
-            BitSet wanted = lacking(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
+            BitSet wanted = recovery.lacking(first, first + (batch.readableBytes() - 1) / header.chunkBytes() + 1);
             writing = true;
-            wiring.disk()
+            parts.disk()
                     .run(
                             () -> store(batch, first, wanted),
                             chunks -> {
@@ -281,9 +260,9 @@ final class PatchRestore {
         private void report(BitSet chunks) {
             if (!restoredAny) {
                 restoredAny = true;
-                wiring.savings().patched(patchBytes);
+                parts.meter().savings().patched(patchBytes);
             }
-            found.accept(chunks);
+            recovery.found(chunks);
         }
 
         private void written() {
@@ -299,7 +278,7 @@ final class PatchRestore {
             for (int index : wanted.stream().toArray()) {
                 ByteBuf content = batch.slice((index - first) * header.chunkBytes(), header.chunkLength(index));
                 if (pages.isRight(index, content)) {
-                    wiring.file().storeContent(index, content, () -> pages.digests(header.pageOf(index)));
+                    parts.file().storeContent(index, content, () -> pages.digests(header.pageOf(index)));
                     right.set(index);
                 }
             }

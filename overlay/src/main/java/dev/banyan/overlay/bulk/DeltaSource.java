@@ -1,12 +1,9 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.Bitmap;
-import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import java.util.BitSet;
-import java.util.function.Consumer;
-import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -18,10 +15,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Used only on the transfer's event loop.
  */
-final class DeltaTransfer {
-    private static final Logger LOG = LoggerFactory.getLogger(DeltaTransfer.class);
+final class DeltaSource implements ChunkSource {
+    private static final Logger LOG = LoggerFactory.getLogger(DeltaSource.class);
 
-    /** From this size on a sample of chunks is looked for first: a source may need ten seconds for the digests of so much. */
+    /** From this size, a sample is searched first, because the sender may need ten seconds to compute all digests. */
     private static final long SAMPLE_FROM_BYTES = 4L << 30;
     /** Pages of which the sample is made. */
     private static final int SAMPLE_PAGES = 4;
@@ -37,51 +34,31 @@ final class DeltaTransfer {
     private final TransferFile file;
     private final DiskQueue disk;
     private final Pages pages;
-    private final IntPredicate lacks;
-    private final Consumer<BitSet> found;
-    private final Consumer<TransferCore.Call> calls;
+    private final Recovery recovery;
     private Stage stage = Stage.IDLE;
     private boolean searching;
-    /** In the last piece. */
+    /** Whether the last piece that was searched contained no chunk. */
     private boolean foundNothing;
 
     private boolean stopped;
     private Runnable afterwards = () -> {};
     private long foundBytes;
 
-    /**
-     * @param lacks whether the core waits for a chunk that has not come yet
-     * @param found hears of chunks that are in the new file now
-     */
-    DeltaTransfer(
-            TransferHeader header,
-            TransferFile file,
-            DiskQueue disk,
-            Pages pages,
-            IntPredicate lacks,
-            Consumer<BitSet> found,
-            Consumer<TransferCore.Call> calls) {
-        this.header = header;
-        this.file = file;
-        this.disk = disk;
-        this.pages = pages;
-        this.lacks = lacks;
-        this.found = found;
-        this.calls = calls;
+    DeltaSource(TransferParts parts, Recovery recovery) {
+        this.header = parts.driver().header();
+        this.file = parts.file();
+        this.disk = parts.disk();
+        this.pages = parts.pages();
+        this.recovery = recovery;
     }
 
-    /**
-     * What has the name is another version: perhaps it holds some of the new one. Once; later calls do nothing.
-     *
-     * @param isAlike whether that is known
-     * @return whether it begins
-     */
-    boolean begin(boolean isAlike) {
-        if (!header.supportsDelta() || !header.isWorthReusing() || stage != Stage.IDLE || stopped) {
+    @Override
+    public boolean begin(IncomingFile copy) {
+        if (!copy.hasPrevious() || !header.supportsDelta() || !header.isWorthReusing() || stopped) {
             return false;
         }
-        tellThatAllMayBeHere();
-        if (isAlike || header.fileBytes() < SAMPLE_FROM_BYTES) {
+        holdBackMissing();
+        if (recovery.hasFoundAny() || header.fileBytes() < SAMPLE_FROM_BYTES) {
             lookForAll();
         } else {
             stage = Stage.SAMPLE;
@@ -90,30 +67,33 @@ final class DeltaTransfer {
         return true;
     }
 
-    private void tellThatAllMayBeHere() {
-        Bitmap wanted = Bitmap.of(header.chunkCount(), lacking(header.chunkCount()));
-        calls.accept((core, now) -> core.mayHave(now, wanted));
+    private void holdBackMissing() {
+        recovery.holdBack(recovery.lacking(0, header.chunkCount()));
     }
 
     private void wantPages(int count) {
-        calls.accept((core, now) -> core.pagesWanted(now, Math.min(count, header.pageCount())));
-        pageCame();
+        recovery.tell((core, now) -> core.pagesWanted(now, Math.min(count, header.pageCount())));
+        searchIfReady();
     }
 
-    /** A page has come and is held. */
-    void pageCame() {
+    @Override
+    public void pageCame(int page) {
+        searchIfReady();
+    }
+
+    private void searchIfReady() {
         if (searching || stopped) {
             return;
         }
         if (stage == Stage.SAMPLE && isSampleHeld()) {
-            BitSet lacking = lacking(Math.min(header.chunkCount(), SAMPLE_PAGES * header.chunksPerPage()));
+            BitSet lacking = recovery.lacking(0, Math.min(header.chunkCount(), SAMPLE_PAGES * header.chunksPerPage()));
             if (lacking.isEmpty()) {
                 lookForAll();
             } else {
                 search(lacking);
             }
         } else if (stage == Stage.ALL && pages.areAllHeld()) {
-            search(lacking(header.chunkCount()));
+            search(recovery.lacking(0, header.chunkCount()));
         }
     }
 
@@ -124,14 +104,6 @@ final class DeltaTransfer {
     private void lookForAll() {
         stage = Stage.ALL;
         wantPages(header.pageCount());
-    }
-
-    private BitSet lacking(int end) {
-        BitSet lacking = new BitSet();
-        for (int index = 0; index < end; index++) {
-            lacking.set(index, lacks.test(index));
-        }
-        return lacking;
     }
 
     private void search(BitSet lacking) {
@@ -164,10 +136,10 @@ final class DeltaTransfer {
     private void took(BitSet chunks) {
         foundBytes += chunks.stream().mapToLong(header::chunkLength).sum();
         if (!stopped && !chunks.isEmpty()) {
-            found.accept(chunks);
+            recovery.found(chunks);
             if (foundNothing) {
-                // The core may have lost its patience meanwhile.
-                tellThatAllMayBeHere();
+                // The core may have stopped holding chunks back meanwhile.
+                holdBackMissing();
             }
         }
         foundNothing = chunks.isEmpty();
@@ -197,20 +169,20 @@ final class DeltaTransfer {
                     foundBytes,
                     header.fileBytes(),
                     header.fileName());
-            calls.accept((core, now) -> core.mayHave(now, Bitmap.none(header.chunkCount())));
+            recovery.tryNextSource();
         }
         Runnable next = afterwards;
         afterwards = () -> {};
         next.run();
     }
 
-    /** Looks for nothing more. */
-    void cancel() {
+    @Override
+    public void cancel() {
         stopped = true;
     }
 
-    /** Looks for nothing more, and does this when nothing is written any more. */
-    void stop(Runnable then) {
+    @Override
+    public void finish(Runnable then) {
         stopped = true;
         if (searching) {
             afterwards = then;

@@ -1,0 +1,96 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.ExistingFile;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.transfer.Bitmap;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Compares the content at the target with the incoming content. If they are identical, nothing is written. At the first
+ * difference, the next source takes over, and the chunks that matched are copied into the new file.
+ */
+final class ExistingFileSource extends InPlaceSource {
+    private @Nullable ExistingFile existing;
+    private boolean streamEnded;
+    private boolean copying;
+    private Runnable afterCopy = () -> {};
+
+    ExistingFileSource(TransferParts parts, Recovery recovery) {
+        super(parts, recovery);
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        copy.existing().ifPresent(this::compare);
+        return awaitsPages();
+    }
+
+    private void compare(ExistingFile file) {
+        existing = file;
+        addCandidates(Bitmap.all(file.chunkCount()).toBitSet());
+        compareLength();
+        recovery.holdBack(candidates());
+    }
+
+    @Override
+    public void streamEnded() {
+        super.streamEnded();
+        streamEnded = true;
+        compareLength();
+    }
+
+    /** Every compared chunk may match although the stream is longer or shorter than the file. */
+    private void compareLength() {
+        if (streamEnded && existing != null) {
+            existing.endsAt(recovery.header().fileBytes());
+        }
+    }
+
+    @Override
+    void checked(int count, BitSet valid) {
+        recovery.found(valid);
+        if (valid.cardinality() < count) {
+            dropCandidates();
+            recovery.tryNextSource();
+            copyNext();
+        }
+    }
+
+    @Override
+    void caughtUp() {
+        if (existing != null && !awaitsPages() && recovery.foundBytes() > 0) {
+            logReuse(existing.sizeBytes());
+        }
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        if (existing == null) {
+            action.run();
+        } else if (copying) {
+            afterCopy = () -> finish(action);
+        } else {
+            afterCopy = action;
+            copyNext();
+        }
+    }
+
+    private void copyNext() {
+        copying = !isCancelled();
+        if (copying) {
+            parts.disk().run(() -> parts.file().copyOver(PIECE_BYTES, parts.pages()), this::copied, recovery::failed);
+        }
+    }
+
+    private void copied(boolean more) {
+        if (more) {
+            copyNext();
+            return;
+        }
+        copying = false;
+        Runnable next = afterCopy;
+        afterCopy = () -> {};
+        next.run();
+    }
+}

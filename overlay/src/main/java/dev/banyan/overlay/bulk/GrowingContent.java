@@ -1,0 +1,94 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.StreamedFile;
+import dev.banyan.overlay.bulk.transfer.BulkFrame;
+import dev.banyan.overlay.bulk.transfer.MemberState;
+import java.util.function.BiConsumer;
+
+/**
+ * Supplies the digest pages of a source that is still downloading its content or reading it from a stream. The
+ * listeners may be called from any thread; everything else runs on the transfer's event loop.
+ */
+final class GrowingContent {
+    private static final int NONE = -1;
+
+    private final TransferParts parts;
+    private final CoreDriver driver;
+    private final ProgressPublisher progress;
+    private int awaitedPage = NONE;
+
+    GrowingContent(TransferParts parts, ProgressPublisher progress) {
+        this.parts = parts;
+        this.driver = parts.driver();
+        this.progress = progress;
+    }
+
+    /** Notifies the core as soon as the page is available. */
+    void await(int page) {
+        awaitedPage = page;
+        notifyIfReady();
+    }
+
+    /** @param onFailure receives the reason and whether to keep the partial copy, on the event loop */
+    DownloadWriter.Listener downloadListener(BiConsumer<String, Boolean> onFailure) {
+        return new DownloadWriter.Listener() {
+            @Override
+            public void chunk(int index, byte[] digests) {
+                driver.execute(() -> {
+                    if (!driver.isOver()) {
+                        long nowNanos = parts.wiring().nanoClock().getAsLong();
+                        parts.meter().verified(nowNanos, driver.header().chunkLength(index));
+                        add(index, digests);
+                    }
+                });
+            }
+
+            @Override
+            public void finished() {
+                driver.execute(() -> parts.wiring().listener().stateChanged(new MemberState.Verified()));
+            }
+
+            @Override
+            public void failed(String reason, boolean keeps) {
+                driver.execute(() -> onFailure.accept(reason, keeps));
+            }
+        };
+    }
+
+    StreamedFile.Listener streamListener() {
+        return new StreamedFile.Listener() {
+            @Override
+            public void chunk(int index, byte[] digest) {
+                driver.execute(() -> {
+                    if (!driver.isOver()) {
+                        add(index, digest);
+                    }
+                });
+            }
+
+            @Override
+            public void ended(BulkFrame.End end) {
+                driver.submit((core, now) -> core.streamEnded(now, end));
+            }
+
+            @Override
+            public void failed(String reason) {
+                driver.submit((core, now) -> core.sourceFailed(now, reason));
+            }
+        };
+    }
+
+    private void add(int page, byte[] digests) {
+        parts.pages().keep(page, parts.pages().frameOf(page, digests));
+        notifyIfReady();
+        progress.publishSoon();
+    }
+
+    private void notifyIfReady() {
+        int page = awaitedPage;
+        if (page != NONE && parts.pages().has(page)) {
+            awaitedPage = NONE;
+            driver.handle((core, now) -> core.pageReady(now, page));
+        }
+    }
+}

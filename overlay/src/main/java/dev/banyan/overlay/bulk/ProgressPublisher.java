@@ -1,0 +1,82 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.disk.VerifiedFile;
+import dev.banyan.overlay.bulk.transfer.TransferCore;
+import dev.banyan.overlay.link.pacing.Alarm;
+import java.util.function.LongSupplier;
+
+/**
+ * Reports the progress of one transfer: snapshots to its listener, and the readable prefix to local clients. Used on the
+ * transfer's event loop only.
+ */
+final class ProgressPublisher {
+    private final TransferRunner.Wiring wiring;
+    private final TransferMeter meter;
+    private final TransferCore core;
+    private final BulkLinkPorts links;
+    private final ChunkMemory memory;
+    private final LongSupplier knownBytes;
+    private final VerifiedFile verified;
+    private final Alarm snapshots;
+    /** Whether clients read the content while it arrives from other members. */
+    private final boolean feedsSink;
+
+    private long readableBytes;
+
+    /** @param knownBytes the size of the content, as far as it is known */
+    ProgressPublisher(
+            TransferParts parts, TransferCore core, BulkLinkPorts links, ChunkMemory memory, LongSupplier knownBytes) {
+        this.wiring = parts.wiring();
+        this.meter = parts.meter();
+        this.core = core;
+        this.links = links;
+        this.memory = memory;
+        this.knownBytes = knownBytes;
+        this.verified = parts.file().verified(parts.pages()::digestOf);
+        this.snapshots = new Alarm(wiring.loop(), wiring.nanoClock(), this::tick);
+        this.feedsSink = !parts.file().isOriginal() && wiring.listener().sink() != ContentSink.NONE;
+    }
+
+    /** Offers newly stored bytes to local clients. */
+    void publishReadable() {
+        if (feedsSink && core.bytesFromBegin() > readableBytes) {
+            readableBytes = core.bytesFromBegin();
+            wiring.listener().sink().readable(verified, readableBytes);
+        }
+    }
+
+    /** Offers the complete copy to local clients. Called on the disk pool. */
+    void publishComplete() throws StoreException {
+        wiring.listener().sink().complete(verified, false);
+    }
+
+    /** Schedules a snapshot within the snapshot interval. */
+    void publishSoon() {
+        snapshots.at(wiring.nanoClock().getAsLong()
+                + wiring.settings().snapshotInterval().toNanos());
+    }
+
+    private void tick() {
+        memory.trim();
+        publish();
+    }
+
+    /** Publishes a snapshot now. */
+    void publish() {
+        wiring.listener()
+                .snapshot(meter.snapshot(
+                        wiring.nanoClock().getAsLong(),
+                        core.memberState(),
+                        knownBytes.getAsLong(),
+                        core.isGrowing(),
+                        core.stats(),
+                        links.count(),
+                        memory.hotBytes()));
+    }
+
+    /** Cancels the scheduled snapshot. */
+    void cancel() {
+        snapshots.cancel();
+    }
+}
