@@ -500,6 +500,7 @@ class PackageDirectionTest {
                         "server.mirror.pushed"),
                 Part.of("server.admin.console"),
                 Part.of("server.service", "overlay", "overlay.security"),
+                Part.of("server.admin.request", "overlay", "overlay.fetch.origin", "tree.config"),
                 Part.of("server.admin.json", "overlay", "overlay.status"),
                 Part.of(
                         "server.admin",
@@ -511,6 +512,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "server.admin.routes",
+                        "server.admin.request",
                         "overlay.live.core",
                         "overlay.deploy.core",
                         "overlay.topic",
@@ -615,6 +617,7 @@ class PackageDirectionTest {
                 Part.of("server.cli.help", "server.cli", "server.cli.text"),
                 Part.of(
                         "server.cli.client",
+                        "server.admin.request",
                         "server.service",
                         "server.cli",
                         "server.admin.json",
@@ -685,6 +688,7 @@ class PackageDirectionTest {
                         "tree.config"),
                 Part.of(
                         "server.cli.node",
+                        "server.admin.request",
                         "server.cli.kubernetes",
                         "server.service",
                         "server.cli.identity",
@@ -704,6 +708,7 @@ class PackageDirectionTest {
                         "overlay.status"),
                 Part.of(
                         "server.cli.deploy",
+                        "server.admin.request",
                         "overlay.text",
                         "server.cli.transfer",
                         "server.cli",

@@ -5,6 +5,7 @@ import static org.apache.pekko.http.javadsl.server.PathMatchers.segments;
 
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.NodeLimits;
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
@@ -16,8 +17,17 @@ import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.LimitsRequest;
+import dev.banyan.server.admin.request.ReleaseRollbackRequest;
+import dev.banyan.server.admin.request.RequestReader;
+import dev.banyan.server.admin.request.RequestValues;
+import dev.banyan.server.admin.request.RevokeRequest;
+import dev.banyan.server.admin.request.SendRequest;
+import dev.banyan.server.admin.request.TransferLimitRequest;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +37,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -154,7 +165,7 @@ final class AdminRoutes extends AllDirectives {
                 path(
                         segment("console").slash("session").slash("end"),
                         () -> post(() -> withoutParameters(() -> body(bytes -> {
-                            RequestBody.empty(bytes);
+                            RequestReader.requireEmpty(bytes);
                             return console.end();
                         })))),
                 path(
@@ -350,39 +361,31 @@ final class AdminRoutes extends AllDirectives {
                 path(
                         segment("v1").slash("send"),
                         () -> concat(
-                                post(() -> withoutParameters(() -> body(bytes -> send(RequestBody.send(bytes))))),
+                                post(() -> withoutParameters(() -> body(this::send))),
                                 get(() -> parameters(
-                                        List.of(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO, RequestBody.WHERE),
+                                        List.of(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO, RequestValues.WHERE),
                                         values -> withHold(hold -> sending.content(values, hold)))))),
                 path(
                         segment("v1").slash("releases").slash(segment()).slash("rollback"),
-                        name -> post(() ->
-                                withoutParameters(() -> body(bytes -> rollback(name, RequestBody.rollback(bytes)))))),
+                        name -> post(() -> withoutParameters(() -> body(bytes -> rollback(name, bytes))))),
                 path(
                         segment("v1").slash("fetch"),
-                        () -> post(() -> withoutParameters(
-                                () -> body(bytes -> fetching.content(RequestBody.fetch(bytes), this::hold))))),
+                        () -> post(() -> withoutParameters(() -> body(bytes -> fetching.content(bytes, this::hold))))),
                 path(
                         segment("v1").slash("preload"),
-                        () -> post(() ->
-                                withoutParameters(() -> body(bytes -> fetching.preload(RequestBody.preload(bytes)))))),
+                        () -> post(() -> withoutParameters(() -> body(fetching::preload)))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash(LIMIT),
-                        parts -> post(() -> withoutParameters(() -> body(bytes -> transfer(
-                                TransferPath.id(parts),
-                                id -> backend.transfers().limit(id, RequestBody.limit(bytes))))))),
+                        parts -> post(() ->
+                                withoutParameters(() -> body(bytes -> limit(TransferPath.id(parts), bytes))))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("cancel"),
                         parts -> post(() ->
                                 withoutParameters(() -> body(bytes -> cancel(TransferPath.id(parts), bytes))))),
                 path(
                         segment("v1").slash("limits"),
-                        () -> post(() ->
-                                withoutParameters(() -> body(bytes -> changeLimits(RequestBody.limitsChange(bytes)))))),
-                path(
-                        segment("v1").slash("revocations"),
-                        () -> post(() -> withoutParameters(
-                                () -> body(bytes -> report(backend.revoke(RequestBody.record(bytes))))))),
+                        () -> post(() -> withoutParameters(() -> body(this::changeLimits)))),
+                path(segment("v1").slash("revocations"), () -> post(() -> withoutParameters(() -> body(this::revoke)))),
                 path(
                         segment("v1").slash("durable").slash(segment()).slash("delete"),
                         name -> post(() -> withoutParameters(() -> body(bytes -> durable.delete(name, bytes))))),
@@ -394,18 +397,22 @@ final class AdminRoutes extends AllDirectives {
     }
 
     /** Any send can wait for the node to attach. Scanning a large directory takes longer, so its response is deferred. */
-    private Route send(RequestBody.SendRequest request) {
+    private Route send(byte[] body) {
+        SendRequest request = RequestReader.read(body, SendRequest.class);
+        Path file = request.path();
+        SendOptions options = request.options();
         Supplier<CompletionStage<SendReport>> begin = () -> CompletableFuture.supplyAsync(
-                () -> backend.transfers().send(request.file(), request.name(), request.options()),
+                () -> backend.transfers().send(file, request.name(), options),
                 system.dispatchers().lookup(DispatcherSelector.blocking()));
-        if (!Files.isDirectory(request.file())) {
+        if (!Files.isDirectory(file)) {
             return completeWithFuture(begin.get().thenApply(begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
         }
         return streams.ifBelowLimit(() ->
                 withoutRequestTimeout(() -> completeWithFuture(deferred.of(begin.get(), ErrorResponses::ofFailure))));
     }
 
-    private Route rollback(String name, RequestBody.RollbackRequest request) {
+    private Route rollback(String name, byte[] body) {
+        ReleaseRollbackRequest request = RequestReader.read(body, ReleaseRollbackRequest.class);
         return completeWithFuture(respond(
                 backend.transfers().rollback(name, request.version(), request.options()),
                 begun -> Responses.json(StatusCodes.ACCEPTED, begun)));
@@ -415,9 +422,26 @@ final class AdminRoutes extends AllDirectives {
         return complete(Responses.json(StatusCodes.OK, LimitsReport.of(limits, backend.crossSiteLimit())));
     }
 
-    private Route changeLimits(RequestBody.LimitsChange change) {
-        change.crossSite().ifPresent(backend::crossSiteLimit);
-        return limits(backend.limits(change.node()));
+    private Route changeLimits(byte[] body) {
+        LimitsRequest request = RequestReader.read(body, LimitsRequest.class);
+        UnaryOperator<NodeLimits> change = request.nodeChange();
+        request.crossSiteBitsPerSecond().ifPresent(backend::crossSiteLimit);
+        return limits(backend.limits(change));
+    }
+
+    private Route limit(String transferId, byte[] body) {
+        return transfer(
+                transferId,
+                id -> backend.transfers()
+                        .limit(
+                                id,
+                                RequestReader.read(body, TransferLimitRequest.class)
+                                        .bitsPerSecond()));
+    }
+
+    private Route revoke(byte[] body) {
+        return report(
+                backend.revoke(RequestReader.read(body, RevokeRequest.class).record()));
     }
 
     private Route links(String id) {
@@ -427,7 +451,7 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route cancel(String id, byte[] body) {
-        RequestBody.empty(body);
+        RequestReader.requireEmpty(body);
         return transfer(id, backend.transfers()::cancel);
     }
 
@@ -452,12 +476,12 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route resetEdges(byte[] body) {
-        RequestBody.empty(body);
+        RequestReader.requireEmpty(body);
         return report(backend.resetEdges());
     }
 
     private Route reload(byte[] body) {
-        RequestBody.empty(body);
+        RequestReader.requireEmpty(body);
         return report(backend.reload());
     }
 
@@ -471,7 +495,7 @@ final class AdminRoutes extends AllDirectives {
     }
 
     private Route leave(byte[] body) {
-        RequestBody.empty(body);
+        RequestReader.requireEmpty(body);
         backend.leave();
         return complete(Responses.json(StatusCodes.ACCEPTED, Map.of()));
     }

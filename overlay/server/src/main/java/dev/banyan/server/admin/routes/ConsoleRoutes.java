@@ -6,6 +6,9 @@ import dev.banyan.server.admin.console.ConsoleSessions.Proof;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import dev.banyan.server.admin.console.SessionKey;
 import dev.banyan.server.admin.json.ConsoleCode;
+import dev.banyan.server.admin.request.ConsoleCodeRequest;
+import dev.banyan.server.admin.request.ConsoleLoginRequest;
+import dev.banyan.server.admin.request.RequestReader;
 import dev.banyan.tree.config.Durations;
 import java.util.Map;
 import java.util.Optional;
@@ -43,7 +46,8 @@ final class ConsoleRoutes extends AllDirectives {
 
     /** Creates a login code with at most the rights of the token that requested it. */
     Route newCode(Scope tokenScope, byte[] body) {
-        Scope scope = RequestBody.readOnly(body) ? Scope.READING : tokenScope;
+        ConsoleCodeRequest request = RequestReader.read(body, ConsoleCodeRequest.class);
+        Scope scope = request.readOnly().orElse(false) ? Scope.READING : tokenScope;
         return complete(
                 files.lacksLibraries()
                         ? librariesMissing()
@@ -57,7 +61,8 @@ final class ConsoleRoutes extends AllDirectives {
 
     /** Exchanges a login code for a session. */
     Route open(byte[] body) {
-        Optional<ConsoleSessions.Opened> opened = sessions.open(RequestBody.code(body));
+        Optional<ConsoleSessions.Opened> opened = sessions.open(
+                RequestReader.read(body, ConsoleLoginRequest.class).code());
         if (opened.isEmpty()) {
             return complete(Responses.error(
                     StatusCodes.UNAUTHORIZED,

@@ -1,27 +1,30 @@
 package dev.banyan.server.admin.routes;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.MissingNode;
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
-import dev.banyan.overlay.MigrationDecision;
-import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.DeployRequest;
+import dev.banyan.server.admin.request.DeploymentRollbackRequest;
+import dev.banyan.server.admin.request.PromoteRequest;
+import dev.banyan.server.admin.request.RemoveDeploymentRequest;
+import dev.banyan.server.admin.request.RequestReader;
+import dev.banyan.server.admin.request.ResumeRequest;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
@@ -95,73 +98,57 @@ final class DeploymentRoutes extends AllDirectives {
     }
 
     Route deploy(Deployments view, byte[] body) {
-        DeployRequest request = DeployRequest.of(body);
+        DeployRequest request = RequestReader.read(body, DeployRequest.class);
+        Path file = request.path();
+        DeployOptions options = request.options();
         return whenDone(() -> request.dryRun()
-                ? view.plan(request.file(), request.name(), request.options())
-                : view.deploy(request.file(), request.name(), request.options()).thenApply(DeploymentReport::of));
+                ? view.plan(file, request.name(), options)
+                : view.deploy(file, request.name(), options).thenApply(DeploymentReport::of));
     }
 
-    private Route promote(Deployments view, String name, DeployRequest.Promotion request) {
+    private Route promote(Deployments view, String name, PromoteRequest request) {
+        DeployOptions options = request.options();
         return whenDone(() -> request.dryRun()
-                ? view.planPromotion(name, request.from(), request.version(), request.options())
-                : view.promote(name, request.from(), request.version(), request.options())
-                        .thenApply(DeploymentReport::of));
+                ? view.planPromotion(name, request.from(), request.version(), options)
+                : view.promote(name, request.from(), request.version(), options).thenApply(DeploymentReport::of));
     }
 
     Route command(Deployments view, String name, String verb, byte[] body) {
         if (verb.equals("promote")) {
-            return promote(view, name, DeployRequest.promotion(body));
+            return promote(view, name, RequestReader.read(body, PromoteRequest.class));
         }
         Function<Deployments, CompletionStage<DeploymentStatus>> command = switch (verb) {
             case "pause" -> withoutBody(body, deployments -> deployments.pause(name));
             case "verify" -> withoutBody(body, deployments -> deployments.verify(name));
             case "repair" -> withoutBody(body, deployments -> deployments.repair(name));
             case "resume" -> deployments -> resume(deployments, name, body);
-            case "remove" -> deployments -> deployments.remove(name, flag(body, "deleteFiles"));
-            case "rollback" -> deployments -> deployments.rollback(name, rollback(body));
+            case "remove" -> deployments -> remove(deployments, name, body);
+            case "rollback" -> deployments -> rollback(deployments, name, body);
             default -> null;
         };
         return command == null ? reject() : whenDone(() -> command.apply(view).thenApply(DeploymentReport::of));
     }
 
     private static <T> T withoutBody(byte[] body, T command) {
-        RequestBody.empty(body);
+        RequestReader.requireEmpty(body);
         return command;
     }
 
-    private static boolean flag(byte[] body, String field) {
-        String form = "; send {}, or {\"" + field + "\": true}";
-        return RequestBody.flag(optional(body, Set.of(field), form), field, form);
-    }
-
-    private static JsonNode optional(byte[] body, Set<String> fields, String form) {
-        return body.length == 0 ? MissingNode.getInstance() : RequestBody.object(body, fields, form);
-    }
-
     private static CompletionStage<DeploymentStatus> resume(Deployments deployments, String name, byte[] body) {
-        String form = "; send {}, or {\"ignoreOffline\": true, \"migration\": \"retry\"}";
-        JsonNode object = optional(body, Set.of("ignoreOffline", "migration"), form);
-        boolean ignoreOffline = RequestBody.flag(object, "ignoreOffline", form);
-        if (!object.has("migration")) {
-            return deployments.resume(name, ignoreOffline);
-        }
-        String text = RequestBody.text(object, "migration", form);
-        return deployments.resume(
-                name,
-                ignoreOffline,
-                Stream.of(MigrationDecision.values())
-                        .filter(decision -> decision.name().equalsIgnoreCase(text))
-                        .findFirst()
-                        .orElseThrow(() -> new BadRequestException("the field 'migration' must be retry or skip, was "
-                                + BadRequestException.quoted(text))));
+        ResumeRequest request = RequestReader.read(body, ResumeRequest.class);
+        return request.decision()
+                .map(decision -> deployments.resume(name, request.ignoreOffline(), decision))
+                .orElseGet(() -> deployments.resume(name, request.ignoreOffline()));
     }
 
-    private static RollbackOptions rollback(byte[] body) {
-        String form = "; send {} for the previous version, or {\"version\": \"3f2a91c0\", \"now\": true}";
-        JsonNode object = optional(body, Set.of("version", "now", RequestBody.WHERE), form);
-        RollbackOptions options = RollbackOptions.defaults().withImmediate(RequestBody.flag(object, "now", form));
-        options = RequestBody.selector(object, form).map(options::withSelector).orElse(options);
-        return object.has("version") ? options.withVersion(RequestBody.text(object, "version", form)) : options;
+    private static CompletionStage<DeploymentStatus> remove(Deployments deployments, String name, byte[] body) {
+        RemoveDeploymentRequest request = RequestReader.read(body, RemoveDeploymentRequest.class);
+        return deployments.remove(name, request.deleteFiles());
+    }
+
+    private static CompletionStage<DeploymentStatus> rollback(Deployments deployments, String name, byte[] body) {
+        DeploymentRollbackRequest request = RequestReader.read(body, DeploymentRollbackRequest.class);
+        return deployments.rollback(name, request.options());
     }
 
     /** Copying or verifying a large version takes longer than a request may. */

@@ -1,6 +1,8 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.RequestReader;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
@@ -21,7 +23,7 @@ final class DurableRoutes extends AllDirectives {
     }
 
     Route delete(String name, byte[] body) {
-        RequestBody.empty(body);
+        RequestReader.requireEmpty(body);
         return completeWithFuture(backend.deleteDurableName(name)
                 .thenApply(existed -> existed
                         ? Responses.json(StatusCodes.OK, Map.of())

@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.tree.config.Durations;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;

@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.server.admin.json.TopicLine;
+import dev.banyan.server.admin.request.BadRequestException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

@@ -1,6 +1,8 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.FetchOptions;
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.fetch.BlockChecksums;
 import dev.banyan.overlay.fetch.FetchResult;
 import dev.banyan.overlay.fetch.NotSharedException;
@@ -9,6 +11,11 @@ import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.json.FetchHeaders;
 import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.FetchRequest;
+import dev.banyan.server.admin.request.PreloadRequest;
+import dev.banyan.server.admin.request.RequestReader;
+import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -61,7 +68,11 @@ final class FetchRoutes extends AllDirectives {
      *
      * @param hold keeps the connection of a request open until the stage completes
      */
-    Route content(RequestBody.FetchRequest request, BiConsumer<HttpRequest, CompletionStage<?>> hold) {
+    Route content(byte[] body, BiConsumer<HttpRequest, CompletionStage<?>> hold) {
+        FetchRequest request = RequestReader.read(body, FetchRequest.class);
+        long position = request.offset();
+        FetchOptions options = request.options();
+        URI uri = request.uri();
         return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> extractRequest(http -> {
             String id =
                     http.getHeader(FetchHeaders.REQUEST).map(HttpHeader::value).orElse("");
@@ -69,8 +80,8 @@ final class FetchRoutes extends AllDirectives {
             CompletionStage<HttpResponse> response = waiting.join(
                     id,
                     request,
-                    () -> backend.transfers().fetch(request.uri(), request.options(), output),
-                    content -> afterFirstBytes(content, request.position(), http));
+                    () -> backend.transfers().fetch(uri, options, output),
+                    content -> afterFirstBytes(content, position, http));
             // A client with an ID expects the close, and repeats its request. Any other would get no response.
             if (id.isEmpty()) {
                 hold.accept(http, response);
@@ -91,10 +102,14 @@ final class FetchRoutes extends AllDirectives {
     }
 
     /** Responds once the transfer has started, which can take as long as a download by another member. */
-    Route preload(RequestBody.PreloadRequest request) {
+    Route preload(byte[] body) {
+        PreloadRequest request = RequestReader.read(body, PreloadRequest.class);
+        FetchOptions options = request.options();
+        URI uri = request.uri();
+        SendOptions to = request.sendOptions();
         return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
                 backend.transfers()
-                        .preload(request.uri(), request.options(), request.to(), request.members())
+                        .preload(uri, options, to, request.memberCount())
                         .thenApply(UploadReport::sent),
                 FetchRoutes::errorResponse))));
     }

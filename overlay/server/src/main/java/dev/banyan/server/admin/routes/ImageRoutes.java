@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.routes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
@@ -9,12 +8,15 @@ import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.RemoveImageRequest;
+import dev.banyan.server.admin.request.RequestReader;
+import dev.banyan.server.admin.request.RequestValues;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -30,7 +32,7 @@ import org.apache.pekko.stream.javadsl.Flow;
 
 /** Handles the requests about pushed images. Archives arrive over a WebSocket, as in {@link SendRoutes}. */
 final class ImageRoutes extends AllDirectives {
-    static final List<String> PARAMETERS = List.of("tags", "image", RequestBody.WHERE, "keep", "pin", "maxFailures");
+    static final List<String> PARAMETERS = List.of("tags", "image", RequestValues.WHERE, "keep", "pin", "maxFailures");
 
     private final Executor blocking;
     private final AdminBackend backend;
@@ -70,7 +72,7 @@ final class ImageRoutes extends AllDirectives {
         return new ImageRequest(
                 given.text("tags").map(tags -> List.of(tags.split(",", -1))).orElse(List.of()),
                 given.text("image").orElse(""),
-                RequestBody.selector(given.values())
+                RequestValues.selector(given.values())
                         .map(ImageRoutes::recordable)
                         .orElse(""),
                 keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
@@ -96,10 +98,9 @@ final class ImageRoutes extends AllDirectives {
     }
 
     Route remove(byte[] body) {
-        String form = "; send {\"image\": \"shop:1.2\"}, or {\"image\": \"shop\", \"allTags\": true}";
-        JsonNode object = RequestBody.object(body, Set.of("image", "allTags"), form);
-        String image = RequestBody.text(object, "image", form);
-        boolean allTags = RequestBody.flag(object, "allTags", form);
+        RemoveImageRequest request = RequestReader.read(body, RemoveImageRequest.class);
+        String image = request.image();
+        boolean allTags = request.allTags();
         if (allTags && image.matches(".*:[^/]*")) {
             throw new BadRequestException("to remove all tags, name the repository without a tag or digest");
         }

@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.request.BadRequestException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;

@@ -1,14 +1,14 @@
 package dev.banyan.server.admin.routes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.Headers;
 import dev.banyan.overlay.live.MessageFormat;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.BatchRequest;
+import dev.banyan.server.admin.request.RequestReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -17,12 +17,8 @@ import org.apache.pekko.util.ByteString;
 
 /** A message in the body of a POST request. */
 record PostedMessage(ByteString value, Headers headers) {
-    private static final int BATCH_MAX = 10_000;
     private static final int BYTES_PER_HEADER = 8;
     private static final String HEADER_PREFIX = "banyan-header-";
-    private static final Set<String> FIELDS = Set.of("value", "base64", "headers");
-    private static final String FORM =
-            "; send {\"messages\": [{\"value\": \"any text\", \"headers\": {\"name\": \"text\"}}, {\"base64\": \"/w==\"}]}";
 
     /** The whole body is the message. */
     static List<PostedMessage> single(HttpRequest request, ByteString body) {
@@ -31,38 +27,19 @@ record PostedMessage(ByteString value, Headers headers) {
 
     /** The body lists the messages. The headers of the request apply to each. */
     static List<PostedMessage> batch(HttpRequest request, ByteString body) {
-        JsonNode list =
-                RequestBody.object(body.toArray(), Set.of("messages"), FORM).path("messages");
-        if (!list.isArray() || list.isEmpty() || list.size() > BATCH_MAX) {
-            throw new BadRequestException("'messages' must be a list of 1 to " + BATCH_MAX + " messages" + FORM);
-        }
+        List<BatchRequest.Entry> entries =
+                RequestReader.read(body.toArray(), BatchRequest.class).entries();
         Headers common = headersOf(request);
         List<PostedMessage> messages = new ArrayList<>();
-        for (JsonNode entry : list) {
+        for (BatchRequest.Entry entry : entries) {
             Headers headers = common;
             for (Map.Entry<String, String> header :
-                    new TreeMap<>(RequestBody.headers(entry.path("headers"), FORM)).entrySet()) {
+                    new TreeMap<>(entry.headers().orElse(Map.of())).entrySet()) {
                 headers = with(headers, header.getKey(), header.getValue());
             }
-            messages.add(new PostedMessage(valueOf(entry), headers));
+            messages.add(new PostedMessage(ByteString.fromArrayUnsafe(entry.payload()), headers));
         }
         return messages;
-    }
-
-    private static ByteString valueOf(JsonNode entry) {
-        if (entry.has("value") == entry.has("base64")
-                || FIELDS.stream().filter(entry::has).count() < entry.size()) {
-            throw new BadRequestException(
-                    "a message must have either 'value' or 'base64', and may have 'headers'" + FORM);
-        }
-        if (entry.has("value")) {
-            return ByteString.fromString(RequestBody.text(entry, "value", FORM));
-        }
-        try {
-            return ByteString.fromArrayUnsafe(Base64.getDecoder().decode(RequestBody.text(entry, "base64", FORM)));
-        } catch (IllegalArgumentException e) {
-            throw new BadRequestException("the field 'base64' is invalid: " + e.getMessage());
-        }
     }
 
     /** Names are lower case, because HTTP clients do not preserve their case. */

@@ -6,6 +6,7 @@ import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.PostReceipt;
 import dev.banyan.server.admin.json.PublishReport;
+import dev.banyan.server.admin.request.BadRequestException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.util.ArrayList;

@@ -4,12 +4,14 @@ import dev.banyan.overlay.Ack;
 import dev.banyan.overlay.AckRequirement;
 import dev.banyan.overlay.PublisherOptions;
 import dev.banyan.server.admin.StartPositions;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.RequestValues;
 import java.time.Duration;
 import java.util.List;
 
 /** The topic and the parameters of a request to publish. Equal targets share a publisher. */
 record PublishTarget(String topic, PublisherOptions options, int minMembers, int copies) {
-    static final List<String> PARAMETERS = List.of("ack", "to", RequestBody.WHERE, "minMembers", "copies", "timeout");
+    static final List<String> PARAMETERS = List.of("ack", "to", RequestValues.WHERE, "minMembers", "copies", "timeout");
 
     private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
@@ -36,8 +38,9 @@ record PublishTarget(String topic, PublisherOptions options, int minMembers, int
         } catch (IllegalArgumentException e) {
             throw new BadRequestException("the parameter 'to' is invalid: " + e.getMessage());
         }
-        options =
-                RequestBody.selector(query.values()).map(options::withSelector).orElse(options);
+        options = RequestValues.selector(query.values())
+                .map(options::withSelector)
+                .orElse(options);
         // A receipt also counts the subscribers that are not among the recipients.
         if (minMembers > 0 && (stored || !options.receivers().isEmpty())) {
             throw new BadRequestException(

@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.server.admin.request.BadRequestException;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

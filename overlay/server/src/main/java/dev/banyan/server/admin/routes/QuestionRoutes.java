@@ -5,9 +5,14 @@ import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.json.AnswersReport;
 import dev.banyan.server.admin.json.QuestionLine;
+import dev.banyan.server.admin.request.AnswerRequest;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.QueryRequest;
+import dev.banyan.server.admin.request.RequestReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -57,10 +62,11 @@ final class QuestionRoutes extends AllDirectives {
 
     /** Sends a query. The result is the only non-empty line of the response. */
     Route ask(String topic, byte[] body) {
-        RequestBody.Question question = RequestBody.question(body);
+        QueryRequest request = RequestReader.read(body, QueryRequest.class);
+        List<String> to = request.to();
         return streams.ifBelowLimit(() -> {
             CompletionStage<AnswersReport> report = backend.questions(topic)
-                    .query(question.text().getBytes(StandardCharsets.UTF_8), question.timeout(), question.to())
+                    .query(request.question().getBytes(StandardCharsets.UTF_8), request.timeout(), to)
                     .thenApply(AnswersReport::of);
             Source<AnswersReport, NotUsed> line = Source.completionStage(report)
                     .watchTermination(streams::counted)
@@ -130,16 +136,17 @@ final class QuestionRoutes extends AllDirectives {
 
     /** Completes a pending query. */
     Route answer(byte[] body) {
-        RequestBody.Answer answer = RequestBody.answer(body);
-        CompletableFuture<byte[]> waiting = open.get(answer.id());
+        AnswerRequest request = RequestReader.read(body, AnswerRequest.class);
+        CompletableFuture<byte[]> waiting = open.get(request.id());
         if (waiting == null) {
             return complete(Responses.error(
-                    StatusCodes.NOT_FOUND, "no pending query has the ID " + BadRequestException.quoted(answer.id())));
+                    StatusCodes.NOT_FOUND, "no pending query has the ID " + BadRequestException.quoted(request.id())));
         }
-        if (answer.text() == null) {
-            waiting.completeExceptionally(new OverlayException(answer.error()));
+        if (request.answer().isEmpty()) {
+            waiting.completeExceptionally(
+                    new OverlayException(request.error().orElse("the responder sent no response")));
         } else {
-            waiting.complete(answer.text().getBytes(StandardCharsets.UTF_8));
+            waiting.complete(request.answer().get().getBytes(StandardCharsets.UTF_8));
         }
         return complete(Responses.json(StatusCodes.OK, Map.of()));
     }

@@ -4,6 +4,8 @@ import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.console.SessionKey;
 import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.RequestValues;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -43,14 +45,14 @@ final class SendRoutes extends AllDirectives {
                     + "' is missing; set it to the file name under which recipients store the content");
         }
         long limit = parameters.containsKey(LIMIT)
-                ? RequestBody.rate(LIMIT, parameters.get(LIMIT).get(0))
+                ? RequestValues.rate(LIMIT, parameters.get(LIMIT).get(0))
                 : 0;
         SendOptions limited = SendOptions.defaults().withLimit(limit);
         SendOptions toAll =
-                RequestBody.selector(parameters).map(limited::withSelector).orElse(limited);
+                RequestValues.selector(parameters).map(limited::withSelector).orElse(limited);
         SendOptions options = parameters.containsKey(TO)
-                ? toAll.withReceivers(
-                        RequestBody.receivers(List.of(parameters.get(TO).get(0).split(",", -1))))
+                ? toAll.withReceivers(RequestValues.receivers(
+                        List.of(parameters.get(TO).get(0).split(",", -1))))
                 : toAll;
         Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
                 .via(backend.transfers().send(parameters.get(NAME).get(0), options))

@@ -7,6 +7,8 @@ import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.json.MemberLine;
 import dev.banyan.server.admin.json.ValueLine;
+import dev.banyan.server.admin.request.PutValueRequest;
+import dev.banyan.server.admin.request.RequestReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -82,12 +84,12 @@ final class StateRoutes extends AllDirectives {
     }
 
     Route put(String table, byte[] body) {
-        byte[] value = RequestBody.value(body).getBytes(StandardCharsets.UTF_8);
+        byte[] value = RequestReader.read(body, PutValueRequest.class).value().getBytes(StandardCharsets.UTF_8);
         return written(backend.state(table).put(value));
     }
 
     Route remove(String table, byte[] body) {
-        RequestBody.empty(body);
+        RequestReader.requireEmpty(body);
         return written(backend.state(table).remove());
     }
 

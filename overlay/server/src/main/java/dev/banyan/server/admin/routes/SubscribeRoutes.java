@@ -1,6 +1,5 @@
 package dev.banyan.server.admin.routes;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SlowPolicy;
@@ -10,13 +9,15 @@ import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.StartPositions;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.json.TopicLine;
+import dev.banyan.server.admin.request.AckRequest;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.RequestReader;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -47,9 +48,6 @@ final class SubscribeRoutes extends AllDirectives {
 
     /** Messages wait this long for the {@code ready} line. A node that is cut off then sends what it has. */
     private static final long READY_WAIT_MILLIS = 500;
-
-    private static final String ACK_FORM =
-            "; send {\"ack\": \"...\"} with the value of the last line that was processed; optional field: \"end\": true";
 
     private final ActorSystem<?> system;
     private final TopicBackend backend;
@@ -123,9 +121,8 @@ final class SubscribeRoutes extends AllDirectives {
     Route acknowledge(TopicAccess access, String topic, QueryParameters query, byte[] body) {
         String name =
                 query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
-        JsonNode fields = RequestBody.object(body, Set.of("ack", "end"), ACK_FORM);
-        String ack = RequestBody.text(fields, "ack", ACK_FORM);
-        boolean end = RequestBody.flag(fields, "end", ACK_FORM);
+        AckRequest request = RequestReader.read(body, AckRequest.class);
+        String ack = request.ack();
         DurableSession session = sessions.get(access.namespace() + name);
         if (session == null || !session.topic().equals(topic) || !session.acknowledge(ack)) {
             throw new OverlayException(
@@ -133,7 +130,7 @@ final class SubscribeRoutes extends AllDirectives {
                             + BadRequestException.quoted(ack) + "; unacknowledged messages will be delivered again");
         }
         Route done = complete(Responses.json(StatusCodes.OK, Map.of()));
-        return end ? onSuccess(session.end(), ended -> done) : done;
+        return request.end() ? onSuccess(session.end(), ended -> done) : done;
     }
 
     private static ListenOptions options(TopicAccess access, QueryParameters query) {

@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.server.admin.TopicToken;
+import dev.banyan.server.admin.request.BadRequestException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

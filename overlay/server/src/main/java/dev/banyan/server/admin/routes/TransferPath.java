@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.tree.config.Names;
 import java.math.BigInteger;
 import java.util.List;

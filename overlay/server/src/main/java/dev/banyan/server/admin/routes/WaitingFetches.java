@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.FetchedContent;
+import dev.banyan.server.admin.request.FetchRequest;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,7 +16,7 @@ final class WaitingFetches {
     /** Further requests work, but cannot be joined. */
     private static final int COUNT_MAX = 1024;
 
-    private record Key(String id, RequestBody.FetchRequest request) {}
+    private record Key(String id, FetchRequest request) {}
 
     private final Map<Key, CompletionStage<FetchedContent>> waiting = new ConcurrentHashMap<>();
 
@@ -26,7 +27,7 @@ final class WaitingFetches {
      */
     <T> CompletionStage<T> join(
             String id,
-            RequestBody.FetchRequest request,
+            FetchRequest request,
             Supplier<CompletionStage<FetchedContent>> fetch,
             Function<FetchedContent, CompletionStage<T>> answer) {
         Key key = new Key(id, request);

@@ -13,12 +13,16 @@ import dev.banyan.server.admin.json.RevocationReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.server.admin.request.ConsoleCodeRequest;
+import dev.banyan.server.admin.request.EmptyRequest;
+import dev.banyan.server.admin.request.LimitsRequest;
+import dev.banyan.server.admin.request.RevokeRequest;
 import dev.banyan.server.cli.CommandFailedException;
-import dev.banyan.tree.config.BitRate;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Calls the admin API of a running node. This class has the calls about the node itself, and returns a client for each feature.
@@ -93,7 +97,10 @@ public final class AdminClient {
 
     /** Creates a single-use login code for the console. */
     public ConsoleCode consoleCode(boolean readOnly) {
-        return connection.post("/v1/console", readOnly ? Map.of("readOnly", true) : Map.of(), ConsoleCode.class);
+        return connection.post(
+                "/v1/console",
+                new ConsoleCodeRequest(readOnly ? Optional.of(true) : Optional.empty()),
+                ConsoleCode.class);
     }
 
     public NodeStatus status() {
@@ -115,7 +122,7 @@ public final class AdminClient {
     }
 
     public void deleteDurableName(String name) {
-        connection.post("/v1/durable/" + UrlText.segment(name) + "/delete", Map.of(), Map.class);
+        connection.post("/v1/durable/" + UrlText.segment(name) + "/delete", new EmptyRequest(), Map.class);
     }
 
     public TreeReport tree() {
@@ -136,18 +143,14 @@ public final class AdminClient {
         return connection.get("/v1/limits", LimitsReport.class);
     }
 
-    /**
-     * Changes some bandwidth limits, and returns all of them.
-     *
-     * @param changes rates in the syntax of {@link BitRate}, for {@code up}, {@code down}, {@code source} or {@code crossSite}
-     */
-    public LimitsReport changeLimits(Map<String, String> changes) {
+    /** Changes some bandwidth limits, and returns all of them. */
+    public LimitsReport changeLimits(LimitsRequest changes) {
         return connection.post("/v1/limits", changes, LimitsReport.class);
     }
 
     /** Lets the cluster accept nodes of earlier releases again. */
     public EdgeResetReport resetEdges() {
-        return connection.post("/v1/edges/reset", Map.of(), EdgeResetReport.class);
+        return connection.post("/v1/edges/reset", new EmptyRequest(), EdgeResetReport.class);
     }
 
     /** Returns the revocations that the node knows, oldest first. */
@@ -157,17 +160,17 @@ public final class AdminClient {
 
     /** Submits a signed revocation, and returns how far it has spread. Idempotent. */
     public RevocationReport revoke(String record) {
-        return connection.post("/v1/revocations", Map.of("record", record), RevocationReport.class);
+        return connection.post("/v1/revocations", new RevokeRequest(record), RevocationReport.class);
     }
 
     /** Reloads the node's configuration and certificates. */
     public ReloadReport reload() {
-        return connection.post("/v1/reload", Map.of(), ReloadReport.class);
+        return connection.post("/v1/reload", new EmptyRequest(), ReloadReport.class);
     }
 
     /** Asks the node to leave, and returns once it has started to. */
     public void leave() {
-        connection.post("/v1/leave", Map.of());
+        connection.post("/v1/leave", new EmptyRequest());
     }
 
     /** The calls for deployments. */

@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.client;
 
+import dev.banyan.server.admin.request.RequestWriter;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
 import dev.banyan.tree.config.Durations;
@@ -27,7 +28,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends authenticated requests to a node's admin API, and turns failures into messages for the user. A {@code target} is an encoded path
- * with an optional query. Not thread-safe.
+ * with an optional query. A {@code body} is a request record; it is declared as {@code Object} so that bytecode verification
+ * does not load every record at start-up. Not thread-safe.
  */
 final class AdminConnection {
     /** Longer than a node needs for any response. */
@@ -91,13 +93,13 @@ final class AdminConnection {
 
     /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
     PlainHttp.Response exchange(String target, @Nullable Object body) throws IOException {
-        return http.request(uri(target), token(), body == null ? null : Json.line(body));
+        return http.request(uri(target), token(), body == null ? null : RequestWriter.write((Record) body));
     }
 
     /** Like {@link #exchange}, but leaves the response body to the caller. A zero {@code readTimeout} means none. */
     StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
             throws IOException {
-        return http.open(uri(target), token(), Json.line(body), readTimeout, headers);
+        return http.open(uri(target), token(), RequestWriter.write((Record) body), readTimeout, headers);
     }
 
     /** Returns normally if anything responds at the address. Needs no token. */

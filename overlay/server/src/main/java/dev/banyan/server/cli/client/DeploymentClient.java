@@ -6,12 +6,12 @@ import dev.banyan.server.admin.json.DeploymentEnvironments;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
+import dev.banyan.server.admin.request.DeployRequest;
+import dev.banyan.server.admin.request.PromoteRequest;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -51,71 +51,38 @@ public final class DeploymentClient {
     /** A deployment or a promotion that has not been sent. */
     public final class Rollout {
         private final String path;
-        private final Map<String, Object> fields;
+        private final Record request;
+        private final Record dryRun;
 
-        private Rollout(String path, Map<String, Object> fields) {
+        private Rollout(String path, Record request, Record dryRun) {
             this.path = path + query();
-            this.fields = fields;
+            this.request = request;
+            this.dryRun = dryRun;
         }
 
         public DeploymentReport start() {
-            return post(false, DeploymentReport.class);
+            return connection.postDeferred(path, request, DeploymentReport.class);
         }
 
         public DeploymentPlan plan() {
-            return post(true, DeploymentPlan.class);
-        }
-
-        private <T> T post(boolean dryRun, Class<T> type) {
-            fields.put("dryRun", dryRun);
-            return connection.postDeferred(path, fields, type);
+            return connection.postDeferred(path, dryRun, DeploymentPlan.class);
         }
     }
 
     /** Prepares a deployment. The path must be absolute. */
     public Rollout deployment(Path file, String name, DeployOptions options) {
-        Map<String, Object> request = request(options);
-        request.put("file", file.toString());
-        request.put("name", name);
-        TransferClient.put(request, options.directory());
-        return new Rollout("/v1/deploy", request);
+        return new Rollout(
+                "/v1/deploy",
+                DeployRequest.of(file, name, options, false),
+                DeployRequest.of(file, name, options, true));
     }
 
     /** Prepares a promotion to this client's environment. */
     public Rollout promotion(String name, String from, Optional<String> version, DeployOptions options) {
-        Map<String, Object> request = request(options);
-        request.put("from", from);
-        request.put("keepVersions", options.directory().keepVersions());
-        version.ifPresent(digits -> request.put("version", digits));
-        return new Rollout(path(name) + "/promote", request);
-    }
-
-    private static Map<String, Object> request(DeployOptions options) {
-        Map<String, Object> request = new LinkedHashMap<>();
-        options.selector().ifPresent(selector -> request.put("where", selector.toString()));
-        request.put("canary", options.canary());
-        if (options.batch() > 0) {
-            request.put(options.batchIsPercent() ? "batchPercent" : "batch", options.batch());
-        }
-        request.put("intervalMillis", options.interval().toMillis());
-        request.put("manualPromotion", options.manualPromotion());
-        request.put("bySite", options.bySite());
-        request.put("minHealthyMillis", options.minHealthy().toMillis());
-        request.put("healthTimeoutMillis", options.healthTimeout().toMillis());
-        request.put("maxFailures", options.maxFailures());
-        request.put("pauseOnFailure", !options.rollbackOnFailure());
-        request.put("minReachablePercent", options.minReachable());
-        request.put("supersede", options.supersede());
-        request.put("shared", options.shared());
-        request.put("message", options.message());
-        // Only if they are used, because earlier releases reject unknown fields.
-        if (!options.unshared().isEmpty()) {
-            request.put("unshared", options.unshared());
-        }
-        if (!options.bake().isZero()) {
-            request.put("bakeMillis", options.bake().toMillis());
-        }
-        return request;
+        return new Rollout(
+                path(name) + "/promote",
+                PromoteRequest.of(from, version, options, false),
+                PromoteRequest.of(from, version, options, true));
     }
 
     public List<DeploymentReport> list() {
@@ -174,7 +141,7 @@ public final class DeploymentClient {
     }
 
     /** Executes {@code pause}, {@code resume}, {@code rollback}, {@code verify}, {@code repair} or {@code remove}. */
-    public DeploymentReport command(String name, String verb, Map<String, ?> fields) {
-        return connection.postDeferred(path(name) + "/" + verb + query(), fields, DeploymentReport.class);
+    public DeploymentReport command(String name, String verb, Record request) {
+        return connection.postDeferred(path(name) + "/" + verb + query(), request, DeploymentReport.class);
     }
 }

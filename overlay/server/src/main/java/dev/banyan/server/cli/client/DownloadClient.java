@@ -4,13 +4,14 @@ import dev.banyan.overlay.FetchOptions;
 import dev.banyan.server.admin.json.FetchHeaders;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.request.FetchRequest;
+import dev.banyan.server.admin.request.PreloadRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -30,11 +31,7 @@ public final class DownloadClient {
      */
     public StreamedResponse fetch(URI uri, FetchOptions options, long position, Map<String, String> headers)
             throws IOException {
-        Map<String, Object> request = request(uri, options);
-        if (options.onlyFromGroup()) {
-            request.put("onlyFromGroup", true);
-        }
-        request.put("position", position);
+        FetchRequest request = FetchRequest.of(uri, options, position);
         return connection.postStreaming("/v1/fetch", request, Duration.ZERO, headers);
     }
 
@@ -51,12 +48,7 @@ public final class DownloadClient {
      * @param onWait called once if the node must wait before it can start
      */
     public SendReport preload(URI uri, FetchOptions options, List<String> to, int count, Runnable onWait) {
-        Map<String, Object> request = request(uri, options);
-        if (count > 0) {
-            request.put("to", count);
-        } else if (!to.isEmpty()) {
-            request.put("to", to);
-        }
+        PreloadRequest request = PreloadRequest.of(uri, options, to, count);
         try {
             StreamedResponse response =
                     connection.postStreaming("/v1/preload", request, AdminConnection.RESPONSE_TIMEOUT, Map.of());
@@ -76,18 +68,5 @@ public final class DownloadClient {
         } catch (IOException e) {
             throw connection.unreachable(e);
         }
-    }
-
-    private static Map<String, Object> request(URI uri, FetchOptions options) {
-        Map<String, Object> request = new LinkedHashMap<>();
-        request.put("url", uri.toString());
-        options.digest().ifPresent(digest -> request.put("digest", digest));
-        if (!options.headers().isEmpty()) {
-            request.put("headers", options.headers());
-        }
-        if (options.limitBitsPerSecond() > 0) {
-            request.put("limit", Long.toString(options.limitBitsPerSecond()));
-        }
-        return request;
     }
 }

@@ -3,13 +3,13 @@ package dev.banyan.server.cli.client;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.request.RemoveImageRequest;
 import dev.banyan.server.cli.Json;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** The admin API calls for pushed images. See {@link AdminClient} for threads and errors. */
@@ -94,7 +94,7 @@ public final class ImageClient {
     /** Returns the removed images. */
     public List<ImageLine> remove(String image, boolean allTags) {
         return connection
-                .postDeferred("/v1/images/remove", Map.of("image", image, "allTags", allTags), Listed.class)
+                .postDeferred("/v1/images/remove", new RemoveImageRequest(image, allTags), Listed.class)
                 .images();
     }
 }

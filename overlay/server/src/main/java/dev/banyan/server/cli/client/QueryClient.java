@@ -1,11 +1,14 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.admin.json.AnswersReport;
+import dev.banyan.server.admin.request.AnswerRequest;
+import dev.banyan.server.admin.request.QueryRequest;
+import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.tree.config.Durations;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.Optional;
 
 /** The admin API calls for queries and their responses. See {@link AdminClient} for threads and errors. */
 public final class QueryClient {
@@ -23,12 +26,12 @@ public final class QueryClient {
      * @param to names and labels of members; empty for all
      */
     public AnswersReport ask(String topic, String text, Duration timeout, List<String> to) {
-        Map<String, Object> request = new LinkedHashMap<>();
-        request.put("question", text);
-        request.put("withinMillis", timeout.toMillis());
-        if (!to.isEmpty()) {
-            request.put("to", to);
+        if (timeout.toMillis() > Integer.MAX_VALUE) {
+            throw new CommandFailedException(
+                    "the timeout of " + Durations.text(timeout) + " is too long; reduce --within");
         }
+        QueryRequest request =
+                new QueryRequest(text, Optional.of(Math.toIntExact(timeout.toMillis())), RecipientFields.of(to));
         AnswersReport report = connection.post(path(topic), request, AnswersReport.class);
         if (report.error() != null) {
             throw new CommandFailedException("the query failed: " + report.error());
@@ -43,16 +46,16 @@ public final class QueryClient {
 
     /** Responds to a query from {@link #listen}. */
     public void respond(String id, String response) {
-        connection.post(RESPONSES, Map.of("id", id, "answer", response));
+        connection.post(RESPONSES, new AnswerRequest(id, Optional.of(response), Optional.empty()));
     }
 
     /** Reports to the querying member why there is no response. */
     public void fail(String id, String cause) {
         try {
-            connection.post(RESPONSES, Map.of("id", id, "error", cause));
+            connection.post(RESPONSES, new AnswerRequest(id, Optional.empty(), Optional.of(cause)));
         } catch (CommandFailedException e) {
             // An older node rejects the field.
-            connection.post(RESPONSES, Map.of("id", id));
+            connection.post(RESPONSES, new AnswerRequest(id, Optional.empty(), Optional.empty()));
         }
     }
 

@@ -1,8 +1,9 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.admin.json.ValueLine;
+import dev.banyan.server.admin.request.EmptyRequest;
+import dev.banyan.server.admin.request.PutValueRequest;
 import java.util.List;
-import java.util.Map;
 
 /** The admin API calls for replicated state. See {@link AdminClient} for threads and errors. */
 public final class StateClient {
@@ -36,12 +37,12 @@ public final class StateClient {
 
     /** Sets the node's own value. */
     public void put(String table, String value) {
-        connection.post(path(table), Map.of("value", value));
+        connection.post(path(table), new PutValueRequest(value));
     }
 
     /** Removes the node's own value. */
     public void remove(String table) {
-        connection.post(path(table) + "/remove", Map.of());
+        connection.post(path(table) + "/remove", new EmptyRequest());
     }
 
     /** Streams the current values and then each change, as {@link ValueLine}s. */

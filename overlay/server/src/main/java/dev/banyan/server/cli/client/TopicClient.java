@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.server.admin.json.PublishReport;
+import dev.banyan.server.admin.request.AckRequest;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.client.MessageSocket.Messages;
 import java.io.IOException;
@@ -52,8 +53,7 @@ public final class TopicClient {
 
     /** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
     public void acknowledge(String topic, String durableName, String ack, boolean end) {
-        connection.post(
-                target(topic, "ack", Map.of("durable", durableName)), Map.<String, Object>of("ack", ack, "end", end));
+        connection.post(target(topic, "ack", Map.of("durable", durableName)), new AckRequest(ack, end));
     }
 
     private static String target(String topic, String action, Map<String, String> parameters) {

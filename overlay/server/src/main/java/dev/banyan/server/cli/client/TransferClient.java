@@ -1,6 +1,5 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
@@ -8,6 +7,11 @@ import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferReport;
 import dev.banyan.server.admin.json.UploadReport;
+import dev.banyan.server.admin.request.EmptyRequest;
+import dev.banyan.server.admin.request.RecipientFields;
+import dev.banyan.server.admin.request.ReleaseRollbackRequest;
+import dev.banyan.server.admin.request.SendRequest;
+import dev.banyan.server.admin.request.TransferLimitRequest;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.MessageSocket.Messages;
@@ -17,9 +21,7 @@ import java.io.InputStream;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -65,26 +67,7 @@ public final class TransferClient {
      * @param name the name under which recipients store it; empty for its own
      */
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
-        return connection.postDeferred("/v1/send", sendRequest(file, name, options), SendReport.class);
-    }
-
-    private static Map<String, Object> sendRequest(Path file, Optional<String> name, SendOptions options) {
-        List<String> to = options.receivers();
-
-        Map<String, Object> request = new LinkedHashMap<>();
-        request.put("file", file.toString());
-        name.ifPresent(other -> request.put("name", other));
-        if (options.limitBitsPerSecond() > 0) {
-            request.put("limit", new BitRate(options.limitBitsPerSecond()).toString());
-        }
-        if (!to.isEmpty()) {
-            request.put("to", to);
-        }
-        put(request, options.directory());
-        if (options.rehearsal()) {
-            request.put("dryRun", true);
-        }
-        return request;
+        return connection.postDeferred("/v1/send", SendRequest.of(file, name, options), SendReport.class);
     }
 
     /**
@@ -136,12 +119,13 @@ public final class TransferClient {
 
     /** Sets each node's upload limit for a transfer whose source is this node; 0 removes it. */
     public SendReport limit(String id, BitRate limit) {
-        return connection.post("/v1/transfers/" + id + "/limit", Map.of("limit", limit.toString()), SendReport.class);
+        return connection.post(
+                "/v1/transfers/" + id + "/limit", new TransferLimitRequest(limit.toString()), SendReport.class);
     }
 
     /** Cancels a transfer whose source is this node, on all members. */
     public SendReport cancel(String id) {
-        return connection.post("/v1/transfers/" + id + "/cancel", Map.of(), SendReport.class);
+        return connection.post("/v1/transfers/" + id + "/cancel", new EmptyRequest(), SendReport.class);
     }
 
     /** Returns every member's versions of one directory, or of all directories. */
@@ -161,27 +145,7 @@ public final class TransferClient {
      * @param to names and labels of members; empty for all
      */
     public SendReport rollback(String directory, Optional<String> version, List<String> to) {
-        Map<String, Object> request = new LinkedHashMap<>();
-        version.ifPresent(digits -> request.put("version", digits));
-        if (!to.isEmpty()) {
-            request.put("to", to);
-        }
+        ReleaseRollbackRequest request = new ReleaseRollbackRequest(version, RecipientFields.of(to));
         return connection.post("/v1/releases/" + UrlText.segment(directory) + "/rollback", request, SendReport.class);
-    }
-
-    /** Adds the directory options that differ from the defaults, which older nodes may not know. */
-    static void put(Map<String, Object> request, DirectoryOptions directory) {
-        if (!directory.exclude().isEmpty()) {
-            request.put("exclude", directory.exclude());
-        }
-        if (!directory.include().isEmpty()) {
-            request.put("include", directory.include());
-        }
-        if (directory.withOwners()) {
-            request.put("owners", true);
-        }
-        if (directory.keepVersions() != DirectoryOptions.defaults().keepVersions()) {
-            request.put("keepVersions", directory.keepVersions());
-        }
     }
 }

@@ -4,6 +4,9 @@ import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.MigrationDecision;
 import dev.banyan.server.admin.json.DeploymentHistory;
 import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.request.EmptyRequest;
+import dev.banyan.server.admin.request.RemoveDeploymentRequest;
+import dev.banyan.server.admin.request.ResumeRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.JvmSignals;
@@ -12,7 +15,6 @@ import dev.banyan.server.cli.options.NodeOptions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -125,11 +127,12 @@ public final class DeploymentsCommand implements Runnable {
 
     private DeploymentReport checked(DeploymentClient client, DeploymentReport report) {
         if (repair) {
-            return monitor().await(client, client.command(report.name(), "repair", Map.of()), Optional.empty());
+            return monitor()
+                    .await(client, client.command(report.name(), "repair", new EmptyRequest()), Optional.empty());
         }
         return verify
                 ? client.in(report.environment().isEmpty() ? null : report.environment())
-                        .command(report.name(), "verify", Map.of())
+                        .command(report.name(), "verify", new EmptyRequest())
                 : report;
     }
 
@@ -163,7 +166,7 @@ public final class DeploymentsCommand implements Runnable {
             description = {"Pause a rollout.", "The current wave finishes, and no other starts."},
             footer = {"banyan deployments pause shop"})
     void pause(@Parameters(paramLabel = "NAME", description = NAME) String deployment) {
-        show(client().command(deployment, "pause", Map.of()));
+        show(client().command(deployment, "pause", new EmptyRequest()));
     }
 
     @Command(
@@ -187,10 +190,10 @@ public final class DeploymentsCommand implements Runnable {
                     @Nullable
                     MigrationDecision migration,
             @Mixin WaitArguments wait) {
-        Map<String, Object> fields = new TreeMap<>(Map.of("ignoreOffline", ignoreOffline));
-        Optional.ofNullable(migration).ifPresent(decision -> fields.put("migration", decision.name()));
+        ResumeRequest request =
+                new ResumeRequest(ignoreOffline, Optional.ofNullable(migration).map(MigrationDecision::name));
         DeploymentClient client = client();
-        monitor().follow(client, client.command(deployment, "resume", fields), wait.limit());
+        monitor().follow(client, client.command(deployment, "resume", request), wait.limit());
     }
 
     @Command(
@@ -240,7 +243,7 @@ public final class DeploymentsCommand implements Runnable {
                     "this deletes all versions of " + DeploymentText.title(report) + ", including the running one"
                             + (report.members().isEmpty() ? "" : ", on " + DeploymentText.names(report.members())));
         }
-        DeploymentReport removed = client().command(deployment, "remove", Map.of("deleteFiles", deleteFiles));
+        DeploymentReport removed = client().command(deployment, "remove", new RemoveDeploymentRequest(deleteFiles));
         String selector = removed.generation().selector();
         if (deleteFiles && !selector.isEmpty()) {
             console.note("banyan: the files are deleted where " + selector

@@ -3,15 +3,14 @@ package dev.banyan.server.cli.deploy;
 import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
+import dev.banyan.server.admin.request.DeploymentRollbackRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.TargetOptions;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -102,12 +101,6 @@ public final class RollbackArguments {
                         + " in the meantime, so nothing was rolled back; check 'banyan deployments'");
             }
         }
-        Map<String, Object> fields = new TreeMap<>();
-        version.ifPresent(digits -> fields.put("version", digits));
-        where.ifPresent(selector -> fields.put("where", selector.toString()));
-        if (now) {
-            fields.put("now", true);
-        }
-        return client.command(name, "rollback", fields);
+        return client.command(name, "rollback", DeploymentRollbackRequest.of(now, version, where));
     }
 }

@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.node;
 
 import dev.banyan.server.admin.json.LimitsReport;
+import dev.banyan.server.admin.request.LimitsRequest;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.inspect.LimitsText;
@@ -8,8 +9,7 @@ import dev.banyan.server.cli.options.LimitConverter;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Wrapping;
 import dev.banyan.tree.config.BitRate;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -71,11 +71,7 @@ public final class LimitsCommand implements Runnable {
 
     @Override
     public void run() {
-        Map<String, String> changes = new LinkedHashMap<>();
-        put(changes, "up", up);
-        put(changes, "down", down);
-        put(changes, "source", source);
-        put(changes, "crossSite", crossSite);
+        LimitsRequest changes = new LimitsRequest(text(up), text(down), text(source), text(crossSite));
         AdminClient client = node.client();
         LimitsReport limits = changes.isEmpty() ? client.limits() : client.changeLimits(changes);
         if (json) {
@@ -85,9 +81,7 @@ public final class LimitsCommand implements Runnable {
         }
     }
 
-    private static void put(Map<String, String> changes, String which, @Nullable BitRate rate) {
-        if (rate != null) {
-            changes.put(which, rate.toString());
-        }
+    private static Optional<String> text(@Nullable BitRate rate) {
+        return rate == null ? Optional.empty() : Optional.of(rate.toString());
     }
 }

@@ -1,0 +1,38 @@
+package dev.banyan.server.admin.request;
+
+import static dev.banyan.server.admin.request.RequestValues.onlyIf;
+
+import dev.banyan.overlay.DirectoryOptions;
+import java.util.List;
+import java.util.Optional;
+
+/** The fields for {@link DirectoryOptions}. Defaults are omitted, because older nodes may not know the fields. */
+public record DirectoryFields(
+        Optional<List<String>> exclude,
+        Optional<List<String>> include,
+        Optional<Boolean> owners,
+        Optional<Integer> keepVersions) {
+    static DirectoryFields of(DirectoryOptions options) {
+        return new DirectoryFields(
+                onlyIf(!options.exclude().isEmpty(), options.exclude()),
+                onlyIf(!options.include().isEmpty(), options.include()),
+                onlyIf(options.withOwners(), true),
+                onlyIf(options.keepVersions() != DirectoryOptions.defaults().keepVersions(), options.keepVersions()));
+    }
+
+    DirectoryOptions options() {
+        return keeping(keepVersions)
+                .withExclude(exclude.orElse(List.of()))
+                .withInclude(include.orElse(List.of()))
+                .withOwners(owners.orElse(false));
+    }
+
+    static DirectoryOptions keeping(Optional<Integer> versions) {
+        try {
+            return versions.map(DirectoryOptions.defaults()::withKeepVersions).orElse(DirectoryOptions.defaults());
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException("the field 'keepVersions' must be an integer from 0 to "
+                    + DirectoryOptions.KEEP_VERSIONS_MAX + ", was '" + versions.orElseThrow() + "'");
+        }
+    }
+}

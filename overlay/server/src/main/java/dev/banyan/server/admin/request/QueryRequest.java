@@ -1,0 +1,24 @@
+package dev.banyan.server.admin.request;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** The body of {@code POST /v1/questions/TOPIC}. */
+@RequestBody(
+        usage = "send {\"question\": \"any text\"}; optional fields: \"withinMillis\": 1000,"
+                + " \"to\": [\"node-2\", \"role=web\"]")
+public record QueryRequest(String question, Optional<Integer> withinMillis, RecipientFields recipients) {
+    private static final int WITHIN_MILLIS_DEFAULT = 1000;
+
+    /** Returns how long to wait for responses. */
+    public Duration timeout() {
+        return Duration.ofMillis(withinMillis.orElse(WITHIN_MILLIS_DEFAULT));
+    }
+
+    /** Returns the validated names and labels; empty for all members. */
+    public List<String> to() {
+        List<String> names = recipients.names(getClass());
+        return recipients.selector().map(where -> where.restrict(names)).orElse(names);
+    }
+}

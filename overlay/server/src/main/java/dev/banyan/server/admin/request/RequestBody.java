@@ -1,0 +1,27 @@
+package dev.banyan.server.admin.request;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Marks a record as a request body. Its components are released JSON fields and must not be renamed.
+ *
+ * <ul>
+ *   <li>An empty {@code Optional} is an absent field. New fields must be optional and empty unless they are used, because
+ *       earlier releases reject unknown fields.
+ *   <li>A {@code boolean} or {@code List} is always written, and is false or empty if the field is absent.
+ *   <li>A nested record is a group of fields in the same JSON object.
+ *   <li>Any other component is a required field.
+ * </ul>
+ */
+@Retention(RetentionPolicy.RUNTIME)
+@Target(ElementType.TYPE)
+@interface RequestBody {
+    /** Describes a valid body. Appended to error messages. */
+    String usage();
+
+    /** Whether a request without a body is equivalent to an empty object. */
+    boolean optional() default false;
+}

@@ -1,0 +1,207 @@
+package dev.banyan.server.admin.request;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.ParameterizedType;
+import java.lang.reflect.RecordComponent;
+import java.lang.reflect.Type;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Reads {@link RequestBody} records. Unlike Jackson's data binding, it rejects nulls, coerces no types, and detects unknown
+ * fields next to field groups. Thread-safe.
+ */
+public final class RequestReader {
+    private static final ObjectMapper MAPPER = JsonMapper.builder()
+            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
+            .disable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
+            .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+            .build();
+
+    /** Cached, because a batch has thousands of records. */
+    private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
+        @Override
+        protected Shape computeValue(Class<?> type) {
+            return Shape.of(type);
+        }
+    };
+
+    private record Shape(Constructor<?> constructor, List<RecordComponent> components, Set<String> fields) {
+        static Shape of(Class<?> type) {
+            List<RecordComponent> components = List.of(type.getRecordComponents());
+            Set<String> fields = new HashSet<>();
+            for (RecordComponent component : components) {
+                fields.addAll(
+                        component.getType().isRecord()
+                                ? of(component.getType()).fields()
+                                : Set.of(component.getName()));
+            }
+            Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+            try {
+                return new Shape(type.getConstructor(types), components, fields);
+            } catch (NoSuchMethodException e) {
+                throw new IllegalArgumentException("not a public record: " + type, e);
+            }
+        }
+    }
+
+    private final Class<? extends Record> request;
+
+    private RequestReader(Class<? extends Record> request) {
+        this.request = request;
+    }
+
+    /**
+     * Parses a body. The record's conversions check the values.
+     *
+     * @throws BadRequestException if it is not a JSON object, or a field is unknown, missing or of the wrong type
+     */
+    public static <T extends Record> T read(byte[] body, Class<T> type) {
+        RequestReader reader = new RequestReader(type);
+        return type.cast(reader.object("the body", reader.parse(body), type));
+    }
+
+    /** Throws a {@link BadRequestException} unless the body is absent or an empty object. */
+    public static void requireEmpty(byte[] body) {
+        if (!new RequestReader(EmptyRequest.class).parse(body).isEmpty()) {
+            throw invalid(EmptyRequest.class, "the body must be empty");
+        }
+    }
+
+    /** Returns an error that ends with the usage of the request. */
+    static BadRequestException invalid(Class<? extends Record> request, String problem) {
+        return new BadRequestException(
+                problem + "; " + request.getAnnotation(RequestBody.class).usage());
+    }
+
+    private JsonNode parse(byte[] body) {
+        if (body.length == 0) {
+            if (!request.getAnnotation(RequestBody.class).optional()) {
+                throw invalid(request, "the request has no body");
+            }
+            return MAPPER.createObjectNode();
+        }
+        try {
+            JsonNode tree = MAPPER.readTree(body);
+            if (!tree.isObject()) {
+                throw invalid(request, "the body is not a JSON object");
+            }
+            return tree;
+        } catch (JsonProcessingException e) {
+            String cause = e.getOriginalMessage().lines().findFirst().orElse("it is malformed");
+            throw invalid(request, "the body is not JSON: " + cause);
+        } catch (IOException e) {
+            throw invalid(request, "the body is not JSON: invalid UTF-8");
+        }
+    }
+
+    private Object object(String subject, JsonNode object, Class<?> type) {
+        Shape shape = SHAPES.get(type);
+        object.fieldNames().forEachRemaining(name -> {
+            if (!shape.fields().contains(name)) {
+                throw invalid(request, subject + " has an unknown field " + BadRequestException.quoted(name));
+            }
+        });
+        return bind(object, shape);
+    }
+
+    private Object bind(JsonNode object, Shape shape) {
+        Object[] values = shape.components().stream()
+                .map(component -> component(object, component))
+                .toArray();
+        try {
+            return shape.constructor().newInstance(values);
+        } catch (ReflectiveOperationException e) {
+            throw new IllegalStateException("cannot call " + shape.constructor(), e);
+        }
+    }
+
+    private Object component(JsonNode object, RecordComponent component) {
+        Class<?> type = component.getType();
+        JsonNode value = object.get(component.getName());
+        if (type.isRecord()) {
+            return bind(object, SHAPES.get(type));
+        } else if (value != null) {
+            return value(component.getName(), value, component.getGenericType());
+        } else if (type == Optional.class) {
+            return Optional.empty();
+        } else if (type == List.class) {
+            return List.of();
+        } else if (type == boolean.class) {
+            return false;
+        }
+        throw invalid(request, "the body has no field '" + component.getName() + "'");
+    }
+
+    private Object value(String field, JsonNode value, Type type) {
+        if (type instanceof ParameterizedType generic) {
+            Type element = generic.getActualTypeArguments()[0];
+            if (generic.getRawType().equals(Optional.class)) {
+                return Optional.of(value(field, value, element));
+            }
+            return generic.getRawType().equals(List.class)
+                    ? list(field, value, (Class<?>) element)
+                    : headers(field, value);
+        } else if (type.equals(String.class)) {
+            require(value.isTextual(), field, "a string");
+            return value.textValue();
+        } else if (type.equals(boolean.class) || type.equals(Boolean.class)) {
+            require(value.isBoolean(), field, "true or false");
+            return value.booleanValue();
+        } else if (type.equals(Integer.class)) {
+            requireInteger(value.isInt(), field, value);
+            return value.intValue();
+        } else if (type.equals(Long.class)) {
+            requireInteger(value.canConvertToExactIntegral(), field, value);
+            return value.longValue();
+        } else if (type.equals(Object.class)) {
+            return value.isNull() ? value : MAPPER.convertValue(value, Object.class);
+        }
+        throw new IllegalArgumentException("the field '" + field + "' has the unsupported type " + type);
+    }
+
+    private List<?> list(String field, JsonNode list, Class<?> element) {
+        if (element.isRecord()) {
+            require(list.isArray() && list.valueStream().allMatch(JsonNode::isObject), field, "a list of objects");
+            String subject = "an element of '" + field + "'";
+            return list.valueStream()
+                    .map(value -> object(subject, value, element))
+                    .toList();
+        }
+        require(list.isArray() && list.valueStream().allMatch(JsonNode::isTextual), field, "a list of strings");
+        return list.valueStream().map(JsonNode::textValue).toList();
+    }
+
+    private Map<String, String> headers(String field, JsonNode object) {
+        require(object.isObject(), field, "an object");
+        Map<String, String> headers = new HashMap<>();
+        object.forEachEntry((name, value) -> {
+            if (!value.isTextual()) {
+                throw invalid(request, "the header " + BadRequestException.quoted(name) + " must be a string");
+            }
+            headers.put(name, value.textValue());
+        });
+        return headers;
+    }
+
+    private void requireInteger(boolean valid, String field, JsonNode value) {
+        require(valid, field, "an integer, was " + BadRequestException.quoted(value.toString()));
+    }
+
+    private void require(boolean valid, String field, String expected) {
+        if (!valid) {
+            throw invalid(request, "the field '" + field + "' must be " + expected);
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package dev.banyan.server.admin.request;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.tree.config.BitRate;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Parses values that occur in several bodies or query parameters. Invalid ones cause a {@link BadRequestException}. */
+public final class RequestValues {
+    /** The name of the field or parameter with a selector. */
+    public static final String WHERE = "where";
+
+    private RequestValues() {}
+
+    /** Returns the selector in the query parameter {@code where}, if there is one. */
+    public static Optional<Selector> selector(Map<String, List<String>> parameters) {
+        return Optional.ofNullable(parameters.get(WHERE)).map(values -> selector(values.get(0)));
+    }
+
+    static Selector selector(String text) {
+        try {
+            return Selector.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException("'" + WHERE + "': " + e.getMessage());
+        }
+    }
+
+    /** Validates the names of recipients. */
+    public static List<String> receivers(List<String> names) {
+        if (names.stream().anyMatch(String::isBlank)) {
+            throw new BadRequestException("'to' contains an empty name: " + names);
+        }
+        return names;
+    }
+
+    /** Parses a limit, in bits per second. */
+    public static long rate(String field, String text) {
+        try {
+            return SendOptions.requireLimit(BitRate.parse(text).bitsPerSecond());
+        } catch (IllegalArgumentException e) {
+            throw new BadRequestException("'" + field + "' is not a valid limit: " + e.getMessage());
+        }
+    }
+
+    static Path path(String text) {
+        Path path;
+        try {
+            path = Path.of(text);
+        } catch (InvalidPathException e) {
+            throw new BadRequestException(
+                    "'file' is not a path: " + e.getReason() + ": " + BadRequestException.quoted(text));
+        }
+        if (!path.isAbsolute()) {
+            throw new BadRequestException(
+                    "'file' must be an absolute path on the node, was " + BadRequestException.quoted(text));
+        }
+        for (Path element : path) {
+            if (element.toString().equals("..")) {
+                throw new BadRequestException("'file' must not contain '..', was " + BadRequestException.quoted(text));
+            }
+        }
+        return path;
+    }
+
+    /** Returns a field that is sent only if it is used. */
+    static <T> Optional<T> onlyIf(boolean used, T value) {
+        return used ? Optional.of(value) : Optional.empty();
+    }
+}

@@ -1,0 +1,63 @@
+package dev.banyan.server.admin.request;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.io.StringWriter;
+import java.lang.reflect.RecordComponent;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Writes {@link RequestBody} records. Uses Jackson's generator directly, because its serializers slow the CLI's start-up. */
+public final class RequestWriter {
+    private static final JsonFactory JSON = new JsonFactory();
+
+    private RequestWriter() {}
+
+    /** Returns one line of JSON, with the fields in declaration order. */
+    public static String write(Record request) {
+        StringWriter text = new StringWriter();
+        try (JsonGenerator out = JSON.createGenerator(text)) {
+            writeValue(out, request);
+        } catch (IOException | ReflectiveOperationException e) {
+            throw new IllegalArgumentException("cannot be written as JSON: " + request.getClass(), e);
+        }
+        return text.toString();
+    }
+
+    private static void writeFields(JsonGenerator out, Record fields) throws IOException, ReflectiveOperationException {
+        for (RecordComponent component : fields.getClass().getRecordComponents()) {
+            Object declared = component.getAccessor().invoke(fields);
+            Object value = declared instanceof Optional<?> optional ? optional.orElse(null) : declared;
+            if (value instanceof Record group) {
+                writeFields(out, group);
+            } else if (value != null) {
+                out.writeFieldName(component.getName());
+                writeValue(out, value);
+            }
+        }
+    }
+
+    private static void writeValue(JsonGenerator out, Object value) throws IOException, ReflectiveOperationException {
+        if (value instanceof Record fields) {
+            out.writeStartObject();
+            writeFields(out, fields);
+            out.writeEndObject();
+        } else if (value instanceof List<?> list) {
+            out.writeStartArray();
+            for (Object element : list) {
+                writeValue(out, element);
+            }
+            out.writeEndArray();
+        } else if (value instanceof Map<?, ?> map) {
+            out.writeStartObject();
+            for (Map.Entry<?, ?> entry : map.entrySet()) {
+                out.writeObjectField(entry.getKey().toString(), entry.getValue());
+            }
+            out.writeEndObject();
+        } else {
+            out.writeObject(value);
+        }
+    }
+}

@@ -1,0 +1,7 @@
+/**
+ * The JSON request bodies of the admin API, one record each. The CLI creates and writes them; the routes read them and
+ * convert them to library options. Conversions throw {@link BadRequestException} for invalid values. {@link
+ * RequestBody} defines the mapping to JSON. Contains no HTTP code.
+ */
+@org.jspecify.annotations.NullMarked
+package dev.banyan.server.admin.request;
