@@ -15,7 +15,7 @@ class VersionCopiesTest {
     /** The lookbehind excludes the two commands of the upgrade guide that name the previous release. */
     private static final Pattern COPY = Pattern.compile("(?m)(?<!cp -p /opt/|--force-confold \\./)"
             + "(image\\.tag=|banyan(?:-chart|-image)?[-_:]|^version: |^appVersion: \"|^ARG VERSION=|banyan-[a-z-]+</artifactId>\\s*<version>)"
-            + "\\d+\\.\\d+\\.\\d+(?:[-~]SNAPSHOT)?");
+            + "\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT|~snapshot)?");
 
     private static final Path UPGRADE = Manual.DOCS.resolve("guides/upgrade.md");
 

@@ -19,7 +19,7 @@ public final class BuildVersion {
 
     /** Returns the version of the Debian package, in which a tilde sorts a snapshot before its release. */
     public static String debian() {
-        return VERSION.replace("-SNAPSHOT", "~SNAPSHOT");
+        return VERSION.replace("-SNAPSHOT", "~snapshot");
     }
 
     private static String read() {
