@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.origin.WebServer;
+import dev.banyan.overlay.node.control.StateDirectory;
 import dev.banyan.overlay.patch.Builds;
 import dev.banyan.overlay.records.Endorsements;
 import dev.banyan.overlay.records.RecordFiles;
@@ -22,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CountDownLatch;
@@ -57,8 +59,8 @@ class StoredFormatsTest {
     @TempDir
     Path directory;
 
-    private final List<Integer> ports = ProcessFleet.freePorts(6);
-    private final int imagePort = ports.get(3);
+    private final List<Integer> ports = ProcessFleet.freePorts(7);
+    private final int imagePort = ports.get(6);
     private final int registryPort = ports.get(4);
     private final int httpPort = ports.get(5);
     private final List<NodeProcess> nodes = new ArrayList<>();
@@ -81,7 +83,7 @@ class StoredFormatsTest {
 
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "V0_1_0.*")
-    void thisBuildReadsEverythingThatAReleaseHasStored(Release writer) throws Exception {
+    void thisBuildReadsWhatAReleaseHasStored(Release writer) throws Exception {
         release = writer;
         String token = startCluster();
         List<Executable> local = List.of(
@@ -89,23 +91,22 @@ class StoredFormatsTest {
                 pushedImage(),
                 durableTopic(),
                 cache(),
-                partialDownload(),
                 mirrorResponses(),
                 mirrorMarkers(),
                 records(),
                 issuerAndBackup(token));
-        List<Executable> shared = List.of(directoryVersions(), sentVersion());
+        List<Executable> shared = List.of(partialDownload(), directoryVersions(), sentVersion());
         List<Executable> interrupted = List.of(pendingHook(), partialCopy(), partialPipedCopy());
 
-        assertStored(edge, "contacts", "identity", "hooks", "received/clock", "signed");
-        edge.kill();
-        edge.install(CommandProcess.THIS_BUILD).start().awaitTreeOf(2);
+        awaitStored(issuer, "incarnation.copy", "contacts", "edges", "sent", "signed");
+        awaitStored(edge, "identity", "hooks", "received/clock", "signed");
+        RollingUpgradeTest.restart(edge, CommandProcess.THIS_BUILD);
+        edge.awaitTreeOf(2);
         assertAll(interrupted);
         assertNoWarningAboutFiles(edge);
 
         // The issuer restarts alone, so that no peer can replace what it fails to read.
         Executable failedMember = failedMember();
-        assertStored(issuer, "incarnation.copy", "members", "cores", "edges", "sent", "signed");
         issuer.kill();
         issuer.install(CommandProcess.THIS_BUILD).start().awaitTreeOf(1);
         assertAll(failedMember, () -> assertAll(local));
@@ -116,38 +117,62 @@ class StoredFormatsTest {
         nodes.forEach(this::assertNoWarningAboutFiles);
     }
 
+    /** These two files need a second core node. */
+    @ParameterizedTest
+    @EnumSource(mode = EnumSource.Mode.MATCH_NONE, names = "V0_1_0.*")
+    @Tag("extended")
+    void thisBuildReadsTheAddressesOfOtherCoreNodes(Release writer) throws Exception {
+        release = writer;
+        issuer = setUp("issuer", "init");
+        issuer.start().awaitTreeOf(1);
+        setUp("core", "join " + issuer.run("token create --core --quiet"))
+                .start()
+                .awaitTreeOf(2);
+        awaitStored(issuer, "members", "cores");
+        issuer.kill();
+
+        try (StateDirectory state = StateDirectory.take(state(issuer), issuer.name)) {
+            assertThat(state.cores()).containsExactly("127.0.0.1:" + ports.get(2));
+            assertThat(state.members()).anyMatch(address -> address.endsWith(":" + ports.get(3)));
+        }
+    }
+
     /** Returns a join token. */
     private String startCluster() throws Exception {
         TokenCluster.run(NodeProcess.words("ca init --directory", directory.resolve("next-ca")))
                 .succeeds();
-        issuer = setUp("issuer", ports.get(0), "init");
+        issuer = setUp("issuer", "init");
+        Files.write(
+                state(issuer).resolve("identity/trusted.pem"),
+                Files.readAllBytes(directory.resolve("next-ca/ca.pem")),
+                StandardOpenOption.APPEND);
         issuer.configure("""
-                control.port = %d, topic.durable = [orders]
-                mirror { port = %d, ports."%d" = "%5$s", http."%d" = "%5$s", registries = ["registry.test=%5$s"] }
-                """.formatted(ports.get(2), imagePort, registryPort, httpPort, origin.uri("")));
+                topic.durable = [orders]
+                mirror { port = %d, ports."%d" = "%4$s", http."%d" = "%4$s", registries = ["registry.test=%4$s"] }
+                """.formatted(imagePort, registryPort, httpPort, origin.uri("")));
         issuer.start().awaitTreeOf(1);
         String token = runReleased("token create --quiet --node", issuer.config);
-        edge = setUp("edge", ports.get(1), "join " + token);
+        edge = setUp("edge", "join " + token);
         Path hook = Files.writeString(directory.resolve("hook.sh"), """
                 echo ran >>"$BANYAN_PATH.log"
                 while [ -e "$BANYAN_PATH.wait" ]; do sleep 0.2; done
                 """);
         edge.configure("receive { hook = [/bin/sh, \"%s\"], hook-from = [issuer, edge] }".formatted(hook));
+        edge.configure("origin { limit = 8 MiB, segment-size = 1 MiB }");
         edge.start();
         nodes.forEach(node -> node.awaitTreeOf(2));
         return token;
     }
 
-    private NodeProcess setUp(String name, int port, String command) throws Exception {
+    private NodeProcess setUp(String name, String command) throws Exception {
+        int port = ports.get(2 * nodes.size());
+        int controlPort = ports.get(2 * nodes.size() + 1);
         Path home = directory.resolve(name);
         NodeProcess node = new NodeProcess(name, home, "").install(release.classPath());
         nodes.add(node);
-        node.configure("link.port = " + port + ", link.threads = 1, bulk.patch = always");
+        node.configure(
+                "link.port = " + port + ", control.port = " + controlPort + ", link.threads = 1, bulk.patch = always");
         runReleased(command + " --name " + name + " --address 127.0.0.1:" + port + " --directory", home);
-        Files.write(
-                state(node).resolve("identity/trusted.pem"),
-                Files.readAllBytes(directory.resolve("next-ca/ca.pem")),
-                StandardOpenOption.APPEND);
         return node;
     }
 
@@ -167,8 +192,9 @@ class StoredFormatsTest {
         };
     }
 
-    /** The sender has no copy, so it downloads the version with its stored signature. */
+    /** The edge node has no copy of version 1, so it downloads it with its stored signature. */
     private Executable directoryVersions() throws IOException {
+        issuer.run("send", build("site", "0"));
         edge.run("send", build("site", "1"));
         edge.run("send", build("site", "2"));
         return () -> {
@@ -222,7 +248,7 @@ class StoredFormatsTest {
 
     private Executable cache() throws IOException {
         Path copy = directory.resolve("download");
-        origin.file("/model", content("model"), "1").file("/other", content("other"), "2");
+        origin.file("/model", content("model"), "\"1\"").file("/other", content("other"), "\"2\"");
         issuer.run("get -o", copy, origin.uri("/model"));
         Path history = await().until(() -> find(state(issuer), "\\.history"), found -> !found.isEmpty())
                 .get(0);
@@ -240,28 +266,30 @@ class StoredFormatsTest {
         };
     }
 
+    /** Only a file that is larger than the node's cache leaves a partial download. */
     private Executable partialDownload() throws Exception {
         Path output = Files.createDirectory(directory.resolve("output"));
         Path copy = output.resolve("large");
+        byte[] large = Arrays.copyOf(content("large"), 3 * BYTES);
         CountDownLatch resumed = new CountDownLatch(1);
-        long pauseBytes = origin.sentBytes() + BYTES / 2;
-        origin.file("/large", content("large"), "3").eachPart(() -> {
+        long pauseBytes = origin.sentBytes() + 2L * BYTES;
+        origin.file("/large", large, "\"3\"").eachPart(() -> {
             if (origin.sentBytes() > pauseBytes) {
                 WebServer.await(resumed);
             }
         });
-        Process get = startReleased("get -o", copy, origin.uri("/large"), "--node", issuer.config);
+        Process get = startReleased("get -o", copy, origin.uri("/large"), "--node", edge.config);
         await().until(() -> find(output, ".*\\.part").stream()
                 .anyMatch(part -> part.toFile().length() > 0));
         get.destroy();
         get.waitFor();
         resumed.countDown();
         // Without a digest, a changed byte survives, which shows that the download has resumed.
-        byte[] marked = content("large");
+        byte[] marked = large.clone();
         marked[0]++;
         Files.write(find(output, ".*\\.partial").get(0), new byte[] {marked[0]}, StandardOpenOption.WRITE);
         return () -> {
-            issuer.run("get -o", copy, origin.uri("/large"));
+            edge.run("get -o", copy, origin.uri("/large"));
             assertThat(copy).hasBinaryContent(marked);
         };
     }
@@ -270,7 +298,7 @@ class StoredFormatsTest {
         byte[] blob = content("public");
         byte[] index = TestArchive.json("an index");
         String blobPath = "/v2/public/blobs/" + Sha256.of(blob);
-        origin.file(blobPath, blob, "4").file("/index", index, "5");
+        origin.file(blobPath, blob, "\"4\"").file("/index", index, "\"5\"");
         pull(registryPort, blobPath);
         pull(httpPort, "/index");
         return () -> {
@@ -392,9 +420,11 @@ class StoredFormatsTest {
         }
     }
 
-    private static void assertStored(NodeProcess node, String... paths) {
-        assertThat(paths)
-                .allSatisfy(path -> assertThat(state(node).resolve(path)).exists());
+    private static void awaitStored(NodeProcess node, String... paths) {
+        for (String path : paths) {
+            await(node.name + " has stored " + path)
+                    .until(() -> Files.exists(state(node).resolve(path)));
+        }
     }
 
     /** A node continues without a small file that it cannot read, but names it in a warning. */
