@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -154,7 +155,10 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
                     return true;
                 },
                 done -> driver.handle(TransferCore::finished),
-                e -> driver.handle((core, now) -> core.finishFailed(now, String.valueOf(e.getMessage())))));
+                e -> driver.handle((core, now) -> e.kind() == StoreException.Kind.COPY_DAMAGED
+                        // Other members may still need this one, so it relays from memory instead of from its copy.
+                        ? core.storeFailed(now, String.valueOf(e.getMessage()))
+                        : core.finishFailed(now, String.valueOf(e.getMessage())))));
     }
 
     @Override

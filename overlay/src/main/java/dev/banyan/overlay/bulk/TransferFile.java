@@ -58,7 +58,7 @@ final class TransferFile {
     private final PartialCopyCleaner cleaner;
     private final DirectoryStore directories;
     private final FileOpener opener;
-    private final ChunkChecksums checksums;
+    private final ChunkChecksums checksums = new ChunkChecksums();
     private volatile CommitGuard admission = CommitGuard.ALWAYS;
     /** The copy serves other members only, and never gets a name. Set before the first use. */
     private boolean unnamed;
@@ -84,8 +84,6 @@ final class TransferFile {
         this.cleaner = cleaner;
         this.directories = directories;
         this.opener = opener;
-        this.checksums =
-                header.kind().cacheKey().isPresent() ? new ChunkChecksums(header.chunkCount()) : ChunkChecksums.NONE;
     }
 
     /** The original. */
@@ -263,7 +261,14 @@ final class TransferFile {
         Optional<ExistingFile> existing = store.existing();
         Reading reading = existing.<Reading>map(file -> file::look).orElse(store::read);
         chunks.forEach((index, check) -> {
-            if (isRight(index, reading, check)) {
+            Pages.ChunkCheck recording = frame -> {
+                boolean valid = check.matches(frame);
+                if (valid && existing.isEmpty()) {
+                    checksums.put(index, content(frame));
+                }
+                return valid;
+            };
+            if (isRight(index, reading, recording)) {
                 right.set(index);
                 existing.ifPresentOrElse(
                         file -> file.found(index), () -> store.claim(index, () -> pages.digests(header.pageOf(index))));
@@ -376,12 +381,41 @@ final class TransferFile {
         return original.fingerprints(from, bytes, header.chunkBytes(), allocator);
     }
 
-    /** Checks the digest of the whole copy. */
+    /**
+     * Checks the digest of the whole copy, and that its chunks have not changed since they were stored.
+     *
+     * @throws StoreException of kind {@link StoreException.Kind#COPY_DAMAGED} if one has
+     */
     void check(Pages pages) throws StoreException {
         if (header.pageCount() > 0 && !Arrays.equals(pages.fileDigest(), pages.claimedFileDigest())) {
             throw new StoreException(
                     StoreException.Kind.IO,
                     "the digest of " + header.fileName() + " does not match the source's; send it again");
+        }
+        // Cached and relayed chunks are verified by their readers.
+        if (!unnamed && header.kind().cacheKey().isEmpty()) {
+            readBack();
+        }
+    }
+
+    private void readBack() throws StoreException {
+        IncomingFile store = open();
+        ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
+        try {
+            for (int index = 0; index < header.chunkCount(); index++) {
+                // The others belong to an identical file at the target, which is kept.
+                if (checksums.has(index)) {
+                    store.read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                    if (!checksums.confirm(index, chunk)) {
+                        throw new StoreException(
+                                StoreException.Kind.COPY_DAMAGED,
+                                "the partial copy of " + store.target() + " was corrupted in the chunk at offset "
+                                        + header.chunkOffset(index) + "; check the disk, and send it again");
+                    }
+                }
+            }
+        } finally {
+            chunk.release();
         }
     }
 

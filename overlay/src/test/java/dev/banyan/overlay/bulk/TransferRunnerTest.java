@@ -26,6 +26,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -197,9 +198,12 @@ class TransferRunnerTest extends TransferNodes {
         TransferNode source = node("source");
         TransferHeader header = source.send(original, CHUNK_BYTES);
         TransferNode rotten = node("rotten", cold, EmulatedNetwork.NONE);
-        rotten.receive(header, rotten.directory, source.id, RottenDisk.flippingBitAt(100L * CHUNK_BYTES + 77));
+        AtomicBoolean committed = new AtomicBoolean();
+        rotten.receive(
+                header, rotten.directory, source.id, RottenDisk.flippingBitAt(100L * CHUNK_BYTES + 77, committed::get));
         rotten.dial(source);
         awaitVerified(rotten);
+        committed.set(true);
 
         TransferNode child = receiver("child", header, rotten);
         await().until(() -> child.snapshot().stats().rejectedChunks() > 0);
@@ -214,6 +218,27 @@ class TransferRunnerTest extends TransferNodes {
         assertThat(child.snapshot().stats().receivedBytes())
                 .as("only the wrong chunk comes again")
                 .isLessThanOrEqualTo(FILE_BYTES + FILE_BYTES / 50);
+    }
+
+    @Test
+    void aRelayWhosePartialCopyIsCorruptedFailsAndItsChildStillGetsTheFile() throws Exception {
+        Path original = file(FILE_BYTES);
+        TransferNode source = node("source");
+        TransferHeader header = source.send(original, CHUNK_BYTES);
+        TransferNode rotten = node("rotten");
+        rotten.receive(
+                header, rotten.directory, source.id, RottenDisk.flippingBitAt(100L * CHUNK_BYTES + 77, () -> true));
+        rotten.dial(source);
+        await().until(() -> rotten.snapshot().state().isFinal());
+
+        assertThat(rotten.snapshot().state())
+                .isInstanceOfSatisfying(
+                        MemberState.Failed.class,
+                        failed -> assertThat(failed.reason()).contains("was corrupted", "check the disk"));
+        assertThat(rotten.file()).doesNotExist();
+        TransferNode child = receiver("child", header, rotten);
+        awaitVerified(child);
+        assertSameContent(child.file(), original);
     }
 
     @Test

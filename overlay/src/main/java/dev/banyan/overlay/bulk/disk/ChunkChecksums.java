@@ -2,7 +2,7 @@ package dev.banyan.overlay.bulk.disk;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.ByteBuffer;
-import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.Arrays;
 import java.util.zip.CRC32;
 
 /**
@@ -10,32 +10,37 @@ import java.util.zip.CRC32;
  * second SHA-256. Thread-safe.
  */
 public final class ChunkChecksums {
-    /** Has no checksums, and records none. */
-    public static final ChunkChecksums NONE = new ChunkChecksums(0);
 
     private static final long PRESENT = 1L << Integer.SIZE;
 
-    private final AtomicLongArray values;
-
-    public ChunkChecksums(int chunkCount) {
-        this.values = new AtomicLongArray(chunkCount);
-    }
+    /** By chunk index. It grows on demand, because the length of piped input is only an upper bound. */
+    private long[] values = new long[0];
 
     /** Records the checksum of a verified chunk. */
     public void put(int index, ByteBuf chunk) {
-        if (index < values.length()) {
-            put(index, of(chunk));
-        }
+        put(index, of(chunk));
     }
 
     /** Records a checksum that was computed from the same bytes as the chunk's digest. */
-    public void put(int index, CRC32 checksum) {
-        values.set(index, PRESENT | checksum.getValue());
+    public synchronized void put(int index, CRC32 checksum) {
+        if (index >= values.length) {
+            values = Arrays.copyOf(values, Math.max(index + 1, 2 * values.length));
+        }
+        values[index] = PRESENT | checksum.getValue();
+    }
+
+    /** Returns whether a chunk has a checksum. */
+    public boolean has(int index) {
+        return get(index) != 0;
+    }
+
+    private synchronized long get(int index) {
+        return index < values.length ? values[index] : 0;
     }
 
     /** Returns false if the chunk differs, or has no checksum. */
-    boolean confirm(int index, ByteBuf chunk) {
-        long known = index < values.length() ? values.get(index) : 0;
+    public boolean confirm(int index, ByteBuf chunk) {
+        long known = get(index);
         return known != 0 && known == (PRESENT | of(chunk).getValue());
     }
 

@@ -20,6 +20,8 @@ public final class StoreException extends IOException {
         DISK_FULL,
         /** The file being sent is not what it was when the transfer began. */
         SOURCE_CHANGED,
+        /** A chunk of a partial copy has changed on the disk since it was verified. */
+        COPY_DAMAGED,
         /** The same transfer is being received into the same directory by somebody else. */
         IN_USE,
         /** Any other fault of the file system. */

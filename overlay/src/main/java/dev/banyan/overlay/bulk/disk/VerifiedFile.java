@@ -23,7 +23,7 @@ public final class VerifiedFile implements ChunkFile {
 
     /** Wraps a file. Closing the result closes it. */
     public VerifiedFile(ChunkFile file, long sizeBytes, int chunkBytes, ChunkDigests digests) {
-        this(file, sizeBytes, chunkBytes, digests, ChunkChecksums.NONE);
+        this(file, sizeBytes, chunkBytes, digests, new ChunkChecksums());
     }
 
     /** Wraps a file that this process is writing. */

@@ -7,6 +7,7 @@ import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.PrivateFile;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.SparseFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
@@ -252,8 +253,15 @@ final class IncomingDirectory implements DirectoryCopy {
         }
     }
 
-    private Path pathOf(ManifestEntry file) {
-        return root.resolve(RawNames.toPath(file.path()));
+    /** The entries are read from the disk again for each chunk, and one flipped bit turns {@code .env} into {@code /env}. */
+    private Path pathOf(ManifestEntry file) throws IOException {
+        Path path = root.resolve(RawNames.toPath(file.path()));
+        if (!path.normalize().startsWith(root.normalize())) {
+            throw new StoreException(
+                    StoreException.Kind.COPY_DAMAGED,
+                    "the manifest of the partial copy " + holder + " was corrupted; check the disk, and send it again");
+        }
+        return path;
     }
 
     @Override

@@ -10,6 +10,8 @@ import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import dev.banyan.overlay.release.SampleTree;
 import java.io.File;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
@@ -99,5 +101,21 @@ class IncomingDirectoryTest {
                 .satisfies(failure -> assertThat(UntrustedText.reason(failure.getMessage()))
                         .startsWith("cannot write")
                         .endsWith("File name too long"));
+    }
+
+    @Test
+    void aManifestThatIsCorruptedAfterItsVerificationWritesNothingOutsideTheCopy() throws IOException {
+        Passage passage = Passage.of(original);
+        IncomingFile store = passage.open(in, FileOpener.SYSTEM);
+        passage.bring(0, store);
+        try (DirectoryStream<Path> parts = Files.newDirectoryStream(in, "*.part")) {
+            for (Path part : parts) {
+                String manifest = Files.readString(part, StandardCharsets.ISO_8859_1);
+                Files.writeString(part, manifest.replace("data0", "../a0"), StandardCharsets.ISO_8859_1);
+            }
+        }
+
+        assertThatThrownBy(() -> passage.bring(1, store)).hasMessageContaining("was corrupted");
+        store.discard();
     }
 }
