@@ -79,20 +79,35 @@ final class MemberSurveys {
         if (shared != null) {
             return shared;
         }
-        var unused = CompletableFuture.completedFuture(probes)
-                .thenCompose(all -> query.query(all, timeout(context.host()), List.of()))
+        var unused = query(probes, timeout(context.host())).whenComplete((surveys, failure) -> {
+            running.remove(probes);
+            if (failure == null) {
+                result.complete(surveys);
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+        return result;
+    }
+
+    /**
+     * Repeats a survey with the rest of the longest timeout if a silent target is still in the group, so that a final result
+     * does not report a busy member as offline.
+     */
+    CompletableFuture<Survey> withLateMembers(DeployMessages.Probe probe, Survey survey) {
+        Duration rest = TIMEOUT_MAX.minus(timeout(context.host()));
+        if (rest.isZero() || Collections.disjoint(context.host().members(), survey.silent())) {
+            return CompletableFuture.completedFuture(survey);
+        }
+        return query(List.of(probe), rest).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
+    }
+
+    private CompletableFuture<List<Survey>> query(List<DeployMessages.Probe> probes, Duration timeout) {
+        return CompletableFuture.completedFuture(probes)
+                .thenCompose(all -> query.query(all, timeout, List.of()))
                 .thenApply(answers -> IntStream.range(0, probes.size())
                         .mapToObj(index -> survey(probes.get(index), index, answers))
-                        .toList())
-                .whenComplete((surveys, failure) -> {
-                    running.remove(probes);
-                    if (failure == null) {
-                        result.complete(surveys);
-                    } else {
-                        result.completeExceptionally(failure);
-                    }
-                });
-        return result;
+                        .toList());
     }
 
     private Survey survey(DeployMessages.Probe probe, int index, QueryResult<List<Report>> result) {

@@ -48,6 +48,10 @@ final class StatusQueries {
         return CompletableFuture.completedFuture(key).thenCompose(known -> {
             DeployMessages.Probe probe = probe(key, false);
             return surveys.ask(probe)
+                    .thenCompose(survey -> !survey.silent().isEmpty()
+                                    && view(key, survey).status().finished()
+                            ? surveys.withLateMembers(probe, survey)
+                            : CompletableFuture.completedFuture(survey))
                     .thenCompose(survey -> probe.equals(probe(key, false))
                             ? CompletableFuture.completedFuture(
                                     view(key, survey).status())
@@ -114,7 +118,8 @@ final class StatusQueries {
         return CompletableFuture.completedFuture(key)
                 .thenCompose(known -> surveys.ask(probe(key, true)))
                 .thenCompose(started -> poll(
-                        () -> surveys.ask(probe(key, false)),
+                        () -> surveys.ask(probe(key, false))
+                                .thenCompose(survey -> surveys.withLateMembers(probe(key, false), survey)),
                         survey -> survey.with(Report.Flag.VERIFYING).isEmpty()))
                 .thenApply(survey -> view(key, survey).status());
     }

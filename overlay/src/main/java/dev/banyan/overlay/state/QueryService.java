@@ -263,7 +263,8 @@ public final class QueryService {
         features.put(prefix, feature);
     }
 
-    private @Nullable Answerer responder(String topic) {
+    @Nullable
+    Answerer responder(String topic) {
         // Also if there is a responder, because another thread may still be starting its feature.
         for (Map.Entry<String, Lazy<?>> feature : features.entrySet()) {
             if (topic.startsWith(feature.getKey())) {

@@ -176,7 +176,7 @@ public final class Nodes implements AutoCloseable {
             add(member, joined(member, started.get(member).join(name)));
         }
 
-        Group at(String member) {
+        public Group at(String member) {
             return groups.get(member);
         }
 

@@ -28,6 +28,17 @@ public record Survey(
         return new Survey(relative, silent, sites, matches);
     }
 
+    /** Combines two surveys. A member is silent only if it has responded to neither. */
+    public Survey updatedBy(Survey later) {
+        SortedMap<String, Report> all = new TreeMap<>(reports);
+        all.putAll(later.reports);
+        return new Survey(
+                all,
+                later.silent.stream().filter(member -> !all.containsKey(member)).toList(),
+                later.sites,
+                later.matches);
+    }
+
     /** The reports of the targets. */
     public SortedMap<String, Report> targets() {
         SortedMap<String, Report> targets = new TreeMap<>(reports);
