@@ -3,6 +3,7 @@ package dev.banyan.overlay.text;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /** The warning about failed members that a report omits. The group has discarded their labels, so they may or may not be targets. */
@@ -22,7 +23,7 @@ public enum UnreachableNote {
 
     /** Returns the notes, followed by the warning unless the report lists every unreachable member. */
     public List<String> appendTo(List<String> notes, List<String> unreachable, Collection<String> listed) {
-        Set<String> names = Set.copyOf(listed);
+        Set<String> names = new TreeSet<>(listed);
         List<String> omitted =
                 unreachable.stream().filter(name -> !names.contains(name)).toList();
         return omitted.isEmpty()
