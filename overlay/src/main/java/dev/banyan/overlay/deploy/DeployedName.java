@@ -8,8 +8,10 @@ import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Lineage;
 import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.durable.AtomicFile;
@@ -37,6 +39,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -79,6 +82,16 @@ final class DeployedName {
     /** Reads the member's state. */
     Optional<DeploymentFile> state() throws IOException {
         return DeploymentFile.read(versions.layout());
+    }
+
+    /** The state of a member without a readable {@link #state}, as far as the link and the ledgers, by environment, show it. */
+    Follower.Stored inferredState(SortedMap<String, Ledger> ledgers) throws IOException {
+        Optional<StoredVersion> current =
+                DeploymentFile.isUnreadable(versions.layout()) ? versions.current() : Optional.empty();
+        return current.map(version -> Follower.Stored.inferred(
+                        ledgers,
+                        content -> idOf(content).equals(version.metadata().id())))
+                .orElse(Follower.Stored.NONE);
     }
 
     /** Stores the member's state, unless it has neither versions nor an activation. */

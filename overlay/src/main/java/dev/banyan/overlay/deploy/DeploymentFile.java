@@ -9,6 +9,7 @@ import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.store.JsonFile;
 import dev.banyan.overlay.release.store.VersionLayout;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
@@ -60,11 +61,24 @@ public record DeploymentFile(
         return installed.isPresent() || !pinned.isEmpty();
     }
 
-    /** Reads the IDs of the versions that the deployment of a name needs; empty if the name is not deployed. */
+    /**
+     * Reads the IDs of the versions that the deployment of a name needs; empty if the name is not deployed.
+     *
+     * @throws IOException if the file is unreadable, so that nothing is pruned until it has been restored
+     */
     public static List<VersionId> pinnedIds(VersionLayout layout) throws IOException {
+        if (isUnreadable(layout)) {
+            throw new IOException(
+                    "cannot read " + layout.deploymentFile() + "; delete it if the name is no longer deployed");
+        }
         return read(layout).map(DeploymentFile::pinned).orElse(List.of()).stream()
                 .map(DeployedName::idOf)
                 .toList();
+    }
+
+    /** Whether the file exists, but its state is lost. */
+    static boolean isUnreadable(VersionLayout layout) throws IOException {
+        return Files.exists(layout.deploymentFile()) && read(layout).isEmpty();
     }
 
     /** Empty if there is none or it is damaged. The deployment's record then restores it. */

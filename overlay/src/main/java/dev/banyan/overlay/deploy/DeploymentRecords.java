@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.TimeUnit;
@@ -230,5 +231,10 @@ public final class DeploymentRecords {
                 write(group, key, ledger);
             }
         }
+    }
+
+    /** As {@link RecordService#restored}. */
+    CompletionStage<Boolean> restored() {
+        return service.restored();
     }
 }

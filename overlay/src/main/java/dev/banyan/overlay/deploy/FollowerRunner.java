@@ -73,7 +73,10 @@ final class FollowerRunner implements Follower.Actions {
                         + " too; remove that deployment, or use another receive directory");
         this.stored = file.filter(own -> own.group().equals(group))
                 .orElseGet(() -> DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
-        this.follower = new Follower(now(), context.self(), context.settings().programs(), stored.state(), this);
+        Follower.Stored state = file.isPresent()
+                ? stored.state()
+                : versions.inferredState(context.records().followed(group, name));
+        this.follower = new Follower(now(), context.self(), context.settings().programs(), state, this);
         this.programs =
                 new MemberPrograms(context, versions, () -> follower.stored().environment());
         this.published = new Published(follower.standing(now()), Map.of(), List.of());

@@ -56,13 +56,13 @@ final class Followers {
         context.storage().directories().reservations().add(reserved);
     }
 
-    /** Starts to follow when the member has a position in the tree. */
+    /** Starts to follow when the member has a position in the tree, and its damaged records have been replaced. */
     void start(CompletionStage<?> placed) {
         context.records().listen(context.host().group(), listener);
         if (names().isEmpty()) {
             started = true;
         }
-        placed.thenRun(() -> {
+        placed.runAfterBoth(context.records().restored(), () -> {
             if (!started) {
                 context.thread().later(SETTLE.toNanos(), () -> {
                     started = true;

@@ -90,7 +90,7 @@ final class ImageFollower {
                     .map(PushedImage::content)
                     .toList();
             held = versions.find(contents);
-            List<Content> pinned = versions.pinned();
+            List<Content> pinned = versions.pinned(contents);
             arrived.addAll(pinned);
             List<Content> damaged = new ArrayList<>(pinned);
             damaged.retainAll(contents);

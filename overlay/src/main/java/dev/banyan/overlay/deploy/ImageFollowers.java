@@ -38,6 +38,9 @@ final class ImageFollowers {
     private volatile boolean isStarted;
     private volatile boolean hasMirror;
 
+    /** While a record is missing, a tag could return to an earlier image. */
+    private volatile boolean hasRecords;
+
     /** Confined to the thread. */
     private boolean isRefreshing;
 
@@ -51,7 +54,10 @@ final class ImageFollowers {
         isStarted = true;
         context.storage().directories().reservations().add(reserved);
         context.records().images().listen(listener);
-        changed();
+        context.records().restored().thenRun(() -> {
+            hasRecords = true;
+            changed();
+        });
     }
 
     void stop() {
@@ -61,7 +67,7 @@ final class ImageFollowers {
 
     /** The records or the labels have changed. */
     void changed() {
-        if (isStarted && isChanged.compareAndSet(false, true)) {
+        if (hasRecords && isChanged.compareAndSet(false, true)) {
             context.thread().execute(this::update);
         }
     }

@@ -72,9 +72,14 @@ final class ImageVersions {
         }
     }
 
-    /** The versions that were last retained. */
-    List<Content> pinned() throws IOException {
-        return deployed.state().map(DeploymentFile::pinned).orElse(List.of());
+    /** The versions that were last retained. If that list is lost, any of the {@code known} ones may have been. */
+    List<Content> pinned(List<Content> known) throws IOException {
+        return deployed.state()
+                .map(DeploymentFile::pinned)
+                .orElse(
+                        Files.exists(versions.layout().deploymentFile())
+                                ? known.stream().distinct().toList()
+                                : List.of());
     }
 
     /**

@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
 
 /**
@@ -48,12 +49,21 @@ public final class Checksum {
         int covered = stored.length - SUFFIX_BYTES;
         String suffix = covered > 0 ? new String(stored, covered, SUFFIX_BYTES, StandardCharsets.US_ASCII) : "";
         if (!SUFFIX.matcher(suffix).matches()) {
-            return stored;
+            return covered > 0 && differInOnePlace(suffix, suffixOf(stored, covered))
+                    ? Arrays.copyOf(stored, covered - 1)
+                    : stored;
         }
         if (!suffix.equals(suffixOf(stored, covered))) {
             throw new MismatchException();
         }
         return Arrays.copyOf(stored, covered - 1);
+    }
+
+    private static boolean differInOnePlace(String suffix, String expected) {
+        return IntStream.range(0, SUFFIX_BYTES)
+                        .filter(index -> suffix.charAt(index) != expected.charAt(index))
+                        .count()
+                == 1;
     }
 
     private static String suffixOf(byte[] bytes, int length) {

@@ -15,6 +15,10 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,6 +56,17 @@ public record RecordFiles(Path directory) {
         return records;
     }
 
+    /** Returns the files that {@link #load} skips. Those of the {@code loaded} records are not read again. */
+    Set<Path> damaged(List<DurableRecord> loaded) {
+        Set<Path> intact = loaded.stream().map(record -> file(record.id())).collect(Collectors.toSet());
+        return Stream.ofNullable(directory.toFile().list())
+                .flatMap(Stream::of)
+                .filter(name -> name.endsWith(SUFFIX))
+                .map(directory::resolve)
+                .filter(file -> !intact.contains(file) && tryRead(file).isEmpty())
+                .collect(Collectors.toSet());
+    }
+
     /** Reads one file, or throws {@link IllegalArgumentException} if it is not a record. */
     public static DurableRecord read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {
@@ -61,10 +76,16 @@ public record RecordFiles(Path directory) {
 
     /** Whether this version of a record is stored and readable. */
     public boolean holds(DurableRecord record) {
+        return tryRead(file(record.id()))
+                .filter(stored -> stored.stamp().equals(record.stamp()))
+                .isPresent();
+    }
+
+    private static Optional<DurableRecord> tryRead(Path file) {
         try {
-            return read(file(record.id())).stamp().equals(record.stamp());
+            return Optional.of(read(file));
         } catch (IOException | IllegalArgumentException e) {
-            return false;
+            return Optional.empty();
         }
     }
 
@@ -78,7 +99,7 @@ public record RecordFiles(Path directory) {
         AtomicFile.at(file(id)).delete();
     }
 
-    private Path file(RecordId id) {
+    Path file(RecordId id) {
         return directory.resolve(
                 Sha256.hex(new FieldWriter().text(id.author()).text(id.key()).toBytes()) + SUFFIX);
     }

@@ -20,16 +20,19 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
@@ -76,6 +79,9 @@ public final class RecordService implements SideChannel {
     private static final Duration WRITE_RETRY = Duration.ofSeconds(2);
     private static final Duration STOP_TIME = Duration.ofSeconds(5);
 
+    /** How long a node waits for its damaged records, of which no peer may have a copy. */
+    private static final Duration RESTORE_TIME = Duration.ofMinutes(2);
+
     private record Port(int number, Link link, AtomicInteger backlog) {}
 
     private final String self;
@@ -86,7 +92,10 @@ public final class RecordService implements SideChannel {
     private final AtomicInteger lastNumber = new AtomicInteger();
     private final Map<Link, Port> byLink = new ConcurrentHashMap<>();
 
+    private final CompletableFuture<Boolean> restored = new CompletableFuture<>();
+
     // Confined to the thread.
+    private final Set<Path> damaged = new HashSet<>();
     private final RecordCore core;
     private final Map<Integer, Link> byNumber = new HashMap<>();
     private final Queue<String> toReview = new ArrayDeque<>();
@@ -125,6 +134,20 @@ public final class RecordService implements SideChannel {
                 new DefaultThreadFactory("banyan-" + self + "-records", true),
                 new ThreadPoolExecutor.DiscardPolicy());
         thread.allowCoreThreadTimeOut(true);
+        files.ifPresent(disk -> damaged.addAll(disk.damaged(stored)));
+        if (damaged.isEmpty()) {
+            restored.complete(true);
+        } else {
+            var unused = restored.completeOnTimeout(false, RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /**
+     * Completes when the records that were damaged at the start have been replaced, or with false after two minutes. Until
+     * then, the remaining records may describe a state that this node has already left.
+     */
+    public CompletionStage<Boolean> restored() {
+        return restored;
     }
 
     /** Reads the stored records and applies the revocations among them. Call it before any port opens. Blocks. */
@@ -350,6 +373,9 @@ public final class RecordService implements SideChannel {
             Endorsements.subjectOf(record).ifPresent(toReview::add);
             writer.ifPresent(disk -> disk.change(record.id(), Optional.of(record)));
             watcher.accept(record.id(), Optional.of(record));
+            if (!damaged.isEmpty() && damaged.remove(files.orElseThrow().file(record.id())) && damaged.isEmpty()) {
+                restored.complete(true);
+            }
             Optional.ofNullable(listener).ifPresent(events -> {
                 events.stored(record);
                 revocation.ifPresent(one -> events.revoked(record, one, cutsTree));

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.FileDamage;
 import dev.banyan.overlay.bulk.disk.FileOpener;
@@ -177,5 +178,26 @@ class DamagedMetadataTest {
         FileDamage.forEach(
                 current.directory().resolve("file"),
                 () -> assertThat(current.linkTarget()).isEqualTo(current.files().resolve("file")));
+    }
+
+    @Test
+    void anEarlierReleaseStaysSupersededIfBothRecordsOfTheOrderAreDamaged() throws IOException {
+        Files.write(about(), new byte[100]);
+        Files.write(in.resolve("app.versions/banyan-state"), new byte[100]);
+
+        assertThatThrownBy(() -> release(1)).hasMessageContaining("superseded");
+        release(3);
+        assertThat(in.resolve("app/file")).hasContent("vvv");
+    }
+
+    @Test
+    void nothingIsPrunedWhileThePinsAreUnreadable() throws IOException {
+        release(3);
+        Files.write(versions.layout().deploymentFile(), new byte[100]);
+
+        assertThatThrownBy(() ->
+                        versions.sweep(Instant.now().plus(History.GRACE.multipliedBy(2)), DeploymentFile::pinnedIds))
+                .hasMessageContaining("banyan-deployment");
+        assertThat(versions.all()).hasSize(3);
     }
 }

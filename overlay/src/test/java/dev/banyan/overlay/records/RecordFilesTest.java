@@ -32,7 +32,11 @@ class RecordFilesTest {
         RecordFiles files = RecordFiles.in(state);
         DurableRecord record = signed(proofBytes);
 
-        FileDamage.forEach(files.write(record), () -> assertThat(files.load()).isSubsetOf(List.of(record)));
+        FileDamage.forEach(files.write(record), () -> {
+            List<DurableRecord> loaded = files.load();
+            assertThat(loaded).isSubsetOf(List.of(record));
+            assertThat(files.damaged(loaded)).hasSize(1 - loaded.size());
+        });
 
         assertThat(files.load()).containsExactly(record);
     }

@@ -2,10 +2,13 @@ package dev.banyan.overlay.deploy.core;
 
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.SortedMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -84,6 +87,23 @@ public final class Follower {
             Optional<Installed> installed, Lineage lineage, String environment, List<Migrator.Run> migrations) {
         /** The member has never followed the name. */
         public static final Stored NONE = new Stored(Optional.empty(), Lineage.NONE, "", List.of());
+
+        /**
+         * Replaces a state that was lost. The last deployment of the running version counts as an interrupted activation, so
+         * that an abort or a rollback still applies to the member after the selector has changed.
+         *
+         * @param ledgers by environment
+         */
+        public static Stored inferred(SortedMap<String, Ledger> ledgers, Predicate<Content> isRunning) {
+            List<Stored> candidates = new ArrayList<>();
+            ledgers.forEach((environment, ledger) -> ledger.generations().stream()
+                    .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY
+                            && isRunning.test(one.intent().desired()))
+                    .findFirst()
+                    .ifPresent(one -> candidates.add(new Stored(
+                            Optional.of(Installed.interrupted(one)), Lineage.NONE, environment, List.of()))));
+            return candidates.size() == 1 ? candidates.get(0) : NONE;
+        }
     }
 
     /**

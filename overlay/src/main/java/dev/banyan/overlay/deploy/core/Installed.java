@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy.core;
 
+import dev.banyan.overlay.digest.Sha256;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -43,6 +44,21 @@ public record Installed(
     /** Stands for a version that runs without a deployment. */
     static Installed ofSent(Content content) {
         return new Installed(content, "", "", "", Outcome.HEALTHY, "", List.of(), Optional.of(content), "", false);
+    }
+
+    /** Stands for an activation of a generation whose outcome is unknown. */
+    static Installed interrupted(Generation generation) {
+        return new Installed(
+                generation.intent().desired(),
+                generation.token(),
+                generation.id(),
+                Sha256.hex(generation.token()),
+                Outcome.PENDING,
+                "",
+                List.of(),
+                Optional.empty(),
+                "",
+                false);
     }
 
     boolean is(Content other, Outcome expected) {

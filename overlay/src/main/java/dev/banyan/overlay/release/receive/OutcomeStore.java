@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,7 +20,10 @@ record OutcomeStore(Path directory) {
     private static final Logger LOG = LoggerFactory.getLogger(OutcomeStore.class);
     private static final String SUFFIX = ".json";
 
-    /** All receipts, oldest first. Deletes files that cannot be read, so that they do not accumulate. */
+    /** Far longer than a transfer is on offer. */
+    private static final Duration DAMAGED_KEEP = Duration.ofDays(7);
+
+    /** All receipts, oldest first. Deletes the unreadable files, except those that {@link #has} still needs. */
     List<StoredOutcome> load() {
         List<StoredOutcome> receipts = new ArrayList<>();
         if (!Files.isDirectory(directory)) {
@@ -36,8 +40,12 @@ record OutcomeStore(Path directory) {
                         delete(file);
                     }
                 } catch (IOException e) {
-                    LOG.warn("discarding the unreadable transfer outcome {}: {}", file, e.toString());
-                    delete(file);
+                    LOG.warn("cannot read the transfer outcome {}: {}", file, e.toString());
+                    if (!JsonFile.isDamage(e)
+                            || !file.toString().endsWith(SUFFIX)
+                            || System.currentTimeMillis() - file.toFile().lastModified() > DAMAGED_KEEP.toMillis()) {
+                        delete(file);
+                    }
                 }
             }
         } catch (IOException e) {
@@ -45,6 +53,11 @@ record OutcomeStore(Path directory) {
         }
         receipts.sort(Comparator.comparingLong(StoredOutcome::number));
         return receipts;
+    }
+
+    /** Whether a transfer has a stored outcome. The name of a damaged file still shows that. */
+    boolean has(FileOrder.Key key) {
+        return Files.exists(fileOf(key));
     }
 
     void write(StoredOutcome receipt) {

@@ -172,6 +172,12 @@ public final class ReceivedFiles {
         private void check(boolean mayBeThere) throws StoreException {
             Outcome outcome = outcome(key).orElse(null);
             if (outcome == null) {
+                if (receipts.isPresent() && receipts.get().has(key)) {
+                    throw new StoreException(
+                            Kind.NAME_REFUSED,
+                            key.target()
+                                    + " is left as it is, because the stored outcome of this transfer is damaged; check the disk, and send the file again");
+                }
                 return;
             }
             if (!outcome.isFinished()) {

@@ -144,6 +144,14 @@ public final class Versions {
         VersionLayout.State state = layout.readState();
         // The state is written after the link, and not at all by older nodes.
         ReleaseStamp released = current.map(Version::released).orElse(ReleaseStamp.NONE);
+        if (!state.applied().isKnown() && isCurrentUnreadable(all)) {
+            // Both records of the order are lost, but none of the replaced versions may return.
+            released = all.stream()
+                    .map(version -> version.asVersion().released())
+                    .max(Comparator.naturalOrder())
+                    .map(last -> new ReleaseStamp(last.millis() + 1, "unknown"))
+                    .orElse(released);
+        }
         return new History(
                 all.stream().map(StoredVersion::asVersion).toList(),
                 current.map(Version::number).orElse(History.NONE),

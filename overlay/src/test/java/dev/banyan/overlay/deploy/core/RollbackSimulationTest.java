@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 
 class RollbackSimulationTest extends FleetScenario {
@@ -224,5 +226,23 @@ class RollbackSimulationTest extends FleetScenario {
         fleet.start(first);
         fleet.run(60);
         assertThat(running()).containsExactly("good1", "good3", "good3", "good-edge");
+    }
+
+    @Test
+    void aMemberThatHasLostItsStateLeavesABrokenVersionAfterTheSelectorHasChanged() {
+        deploy("good1", LIVE);
+        start("bad2", LIVE, Fleet.batches(1));
+        await(() -> first.current.equals("bad2"));
+        fleet.stop(first);
+        await(Progress.Phase.ABORTED);
+        deploy("good3", "zone=b");
+
+        first.stored = Follower.Stored.inferred(
+                new TreeMap<>(Map.of("", fleet.ledger())),
+                first.installed.orElseThrow().content()::equals);
+        fleet.start(first);
+
+        awaitServing(first, "good1");
+        assertThat(running()).containsExactly("good1", "good3", "good3");
     }
 }

@@ -188,16 +188,28 @@ class ReceivedFilesTest {
         assertThatThrownBy(announce("on-offer", 1)::require).hasMessageContaining("received earlier");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"\"format\":2,", "\"format\":"})
-    void aReceiptThatIsDamagedOrOfAnotherFormatIsDiscarded(String format) throws IOException {
+    @Test
+    void aReceiptOfAnotherFormatIsDiscarded() throws IOException {
         finish(announce("a", 1), "sent");
         Path receipt = receipts().get(0);
-        Files.writeString(receipt, Files.readAllLines(receipt).get(0).replace("\"format\":1,", format));
+        Files.writeString(receipt, Files.readAllLines(receipt).get(0).replace("\"format\":1,", "\"format\":2,"));
 
         restart();
 
         assertThat(receipts()).isEmpty();
         finish(announce("a", 1), "again");
+    }
+
+    @Test
+    void aDamagedReceiptDoesNotLetASupersededSendReturn() throws IOException {
+        announce("a", 1);
+        announce("b", 2).ended();
+        Files.write(receipts().get(0), new byte[100]);
+
+        restart();
+
+        assertThatThrownBy(announce("a", 1)::require).hasMessageContaining("damaged");
+        finish(announce("c", 3), "next");
+        assertThat(in.resolve("f")).hasContent("next");
     }
 }

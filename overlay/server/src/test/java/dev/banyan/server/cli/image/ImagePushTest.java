@@ -9,6 +9,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.records.RecordFiles;
+import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import dev.banyan.server.image.TestArchive;
@@ -342,5 +344,24 @@ class ImagePushTest {
                         .at("/savings/notPatched")
                         .toString())
                 .isEqualTo("{}");
+    }
+
+    @Test
+    void aDamagedRecordDoesNotSendTheTagBack() throws Exception {
+        String first = digest(push("issuer", "restored", "1", "--where", "role=web"));
+        String second = digest(push("ci", "restored", "2", "--where", "role=web"));
+        nodes.stop("web");
+        RecordFiles files = RecordFiles.in(nodes.directory("web").resolve("state"));
+        for (DurableRecord record : files.load()) {
+            if (record.id().author().equals("ci")) {
+                Files.write(files.write(record), new byte[100]);
+            }
+        }
+
+        startWeb();
+
+        assertThat(await().until(() -> resolve(WEB, "restored", "latest"), List.of(first, second)::contains))
+                .isEqualTo(second);
+        awaitMembers();
     }
 }
