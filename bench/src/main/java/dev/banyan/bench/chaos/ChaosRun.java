@@ -10,6 +10,7 @@ import dev.banyan.bench.chaos.cluster.Parallel;
 import dev.banyan.bench.chaos.cluster.Period;
 import dev.banyan.bench.chaos.fault.FaultInjector;
 import dev.banyan.bench.chaos.fault.FaultPlan;
+import dev.banyan.bench.chaos.fault.PlannedFault;
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 /** The phases of a run: set-up, faults under load, convergence, last operations, and the verdict. */
@@ -97,25 +99,38 @@ final class ChaosRun {
         List<Node> steady = FaultPlan.steadyNodes(options.nodes(), options.steady()).stream()
                 .map(cluster.nodes()::get)
                 .toList();
-        // The manual asks for an unchanged selector while the group has nodes of an earlier release.
-        workloads.start(assignment.upgrade() == null ? Cluster.STAGES : List.of(Cluster.ALL), steady);
+        // The manual asks for an unchanged selector while the group has nodes of 0.1.0.
+        workloads.start(
+                assignment.upgrade() != null && assignment.build().legacy() ? List.of(Cluster.ALL) : Cluster.STAGES,
+                steady);
     }
 
     private void injectFaults() {
         Set<FaultKind> kinds = EnumSet.allOf(FaultKind.class);
         kinds.retainAll(options.faults());
         kinds.removeAll(assignment.unavailable().keySet());
-        FaultInjector injector = new FaultInjector(cluster, recorder, faults, kinds.contains(FaultKind.POWER_LOSS));
+        FaultInjector injector = new FaultInjector(cluster, recorder, faults, kinds);
         List<CompletableFuture<Void>> tasks = new ArrayList<>();
-        FaultPlan.of(options.seed(), options.nodes(), options.steady(), options.duration(), kinds)
-                .forEach(sequence -> tasks.add(Parallel.start("faults", () -> injector.run(sequence))));
+        AtomicInteger essentialLeft = new AtomicInteger();
+        for (List<PlannedFault> sequence :
+                FaultPlan.of(options.seed(), options.nodes(), options.steady(), options.duration(), kinds)) {
+            int essential = FaultPlan.essentialCount(sequence);
+            essentialLeft.addAndGet(essential);
+            tasks.add(Parallel.start("faults", () -> {
+                injector.run(sequence.subList(0, essential));
+                essentialLeft.addAndGet(-essential);
+                injector.run(sequence.subList(essential, sequence.size()));
+            }));
+        }
         Build upgrade = assignment.upgrade();
         if (upgrade != null) {
             tasks.add(Parallel.start("upgrade", () -> upgrade(upgrade)));
         }
         long start = recorder.now();
-        for (long seconds = 0; seconds < options.seconds(); seconds = (recorder.now() - start) / 1000) {
-            progress = new Progress((int) seconds, progress.total(), "injecting faults");
+        for (long seconds = 0;
+                seconds < options.seconds() || essentialLeft.get() > 0;
+                seconds = (recorder.now() - start) / 1000) {
+            progress = new Progress(Math.min((int) seconds, progress.total()), progress.total(), "injecting faults");
             tick(tasks);
         }
         progress = new Progress(progress.total(), progress.total(), "ending the faults");

@@ -18,6 +18,7 @@ public final class Checker {
         new VersionChecks(history, findings).run();
         new HookChecks(history, findings).run();
         new DeploymentChecks(history, findings).run();
+        new WaveChecks(history, findings).run();
         new DownloadChecks(history, findings).run();
         new TopicChecks(history, findings).run();
         new StateChecks(history, findings).run();

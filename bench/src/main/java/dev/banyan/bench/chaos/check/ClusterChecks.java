@@ -4,7 +4,6 @@ import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
-import dev.banyan.bench.chaos.history.Observation.HookRan;
 import dev.banyan.bench.chaos.history.Observation.Read;
 import dev.banyan.bench.chaos.history.Observation.View;
 import dev.banyan.bench.chaos.history.Operation;
@@ -117,12 +116,20 @@ final class ClusterChecks {
         for (Event<Operation> event :
                 history.all(Operation.class, each -> each.start() >= healedAt && !hasOwnCheck(each.fact()))) {
             Operation operation = event.fact();
+            if (operation instanceof Deployed deployed && deployed.broken()) {
+                findings.always(
+                        Promise.L1,
+                        deployed.current().containsAll(history.nodes()),
+                        () -> "a broken deployment was not rolled back on all members after the faults",
+                        event);
+                continue;
+            }
             Set<String> reached = new HashSet<>(history.nodes());
             if (operation instanceof Write write) {
                 reached.retainAll(write.confirmed());
                 reached.add(event.node());
             } else if (operation instanceof Deployed deployed) {
-                reached.removeIf(node -> !deployed.current().contains(node) && !hasRunHook(node, deployed));
+                reached.retainAll(deployed.current());
             }
             findings.always(
                     Promise.L1,
@@ -130,15 +137,5 @@ final class ClusterChecks {
                     () -> "the workload " + operation.feature() + " does not work on all members after the faults",
                     event);
         }
-    }
-
-    /** A report lists a member as offline if it responded late to the last survey. */
-    private boolean hasRunHook(String node, Deployed deployed) {
-        return history.last(
-                        HookRan.class,
-                        hook -> hook.node().equals(node)
-                                && hook.fact().name().equals(deployed.name())
-                                && hook.fact().version() == deployed.version())
-                .isPresent();
     }
 }

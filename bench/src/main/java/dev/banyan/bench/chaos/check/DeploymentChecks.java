@@ -3,7 +3,6 @@ package dev.banyan.bench.chaos.check;
 import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.History;
-import dev.banyan.bench.chaos.history.Incident.Corrupted;
 import dev.banyan.bench.chaos.history.Observation.HookRan;
 import dev.banyan.bench.chaos.history.Observation.Read;
 import dev.banyan.bench.chaos.history.Observation.Rollout;
@@ -21,13 +20,13 @@ import java.util.stream.Stream;
 
 /** Checks the one deployment of a run: D1 to D3, and X1 for its commands. */
 final class DeploymentChecks {
-    /** In the other states, a rollout waits for its driver or an operator. */
-    private static final Set<String> DRIVERLESS = Set.of("SUCCEEDED", "ROLLING_BACK", "ROLLED_BACK");
-
-    private static final Set<String> UNSETTLED = Set.of("STAGED", "ACTIVATING", "FETCHING", "BEHIND", "OFFLINE");
+    /** In these states of a deployment, the members reach their versions without a driver. */
+    private static final Set<String> DRIVERLESS = Set.of("SUCCEEDED", "ROLLED_BACK");
 
     private final History history;
     private final Findings findings;
+    private final Outages outages;
+    private final AllowedStates allowed;
     private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
     private final NavigableMap<String, Integer> versionsById = new TreeMap<>();
     private final Map<String, List<Event<Read>>> reads;
@@ -36,6 +35,8 @@ final class DeploymentChecks {
     DeploymentChecks(History history, Findings findings) {
         this.history = history;
         this.findings = findings;
+        outages = new Outages(history);
+        allowed = new AllowedStates(history, outages);
         history.all(Deployed.class)
                 .forEach(event -> deployments.put(event.fact().version(), event));
         reads = history.byNode(Read.class);
@@ -63,6 +64,13 @@ final class DeploymentChecks {
                     () -> "deploy exited with 0, although no member runs v" + fact.version() + " successfully",
                     deploy);
             fact.current().forEach(member -> current(deploy, name, member, fact.version()));
+            for (String member : fact.targets()) {
+                findings.always(
+                        Promise.D2,
+                        fact.current().contains(member) || allowed.mayMiss(deploy, member),
+                        () -> "deploy succeeded without " + member + ", which no fault explains",
+                        deploy);
+            }
         }
         for (Event<RolledBack> rollback :
                 history.all(RolledBack.class, event -> event.fact().result().succeeded())) {
@@ -73,7 +81,21 @@ final class DeploymentChecks {
                     rollback);
             rollback.fact().current().forEach((member, id) -> current(rollback, name, member, version(id)));
         }
+        for (Event<Rollout> report : history.all(Rollout.class, this::isFinalReport)) {
+            report.fact()
+                    .members()
+                    .forEach((member, target) -> findings.always(
+                            Promise.D3,
+                            !history.nodes().contains(member)
+                                    || allowed.afterCommand(report, member, target, version(target.versionId())),
+                            () -> "a command left " + member + " in the state " + target + ", which no fault explains",
+                            report));
+        }
         converges(name);
+    }
+
+    private boolean isFinalReport(Event<Rollout> view) {
+        return view.fact().ofCommand() && DRIVERLESS.contains(view.fact().state());
     }
 
     private void selected(String name, String node) {
@@ -129,10 +151,13 @@ final class DeploymentChecks {
     private void converges(String name) {
         long healedAt = history.healedAt();
         List<Event<Rollout>> views = history.nodes().stream()
-                .flatMap(node ->
-                        history
-                                .last(Rollout.class, view -> view.node().equals(node) && view.start() >= healedAt)
-                                .stream())
+                .flatMap(node -> history
+                        .last(
+                                Rollout.class,
+                                view -> view.node().equals(node)
+                                        && view.start() >= healedAt
+                                        && !view.fact().ofCommand())
+                        .stream())
                 .toList();
         if (views.isEmpty()) {
             return;
@@ -156,37 +181,27 @@ final class DeploymentChecks {
         }
         if (DRIVERLESS.contains(first.fact().state())) {
             first.fact().members().forEach((member, target) -> settled(first, member, target));
+        } else if (!first.fact().generation().isEmpty()) {
+            findings.eventually(
+                    Promise.D3,
+                    allowed.mayStayUnfinished(first),
+                    () -> "the deployment " + name + " stays " + first.fact().state(),
+                    first);
         }
     }
 
     private void settled(Event<Rollout> view, String member, Target target) {
         String name = view.fact().name();
         Optional<Event<Read>> read = reads(name, member).reduce((a, b) -> b);
-        boolean truthful = !target.state().equals("CURRENT")
-                || (read.isPresent() && read.get().fact().copy().version() == version(target.versionId()));
-        boolean lacking = target.state().equals("WAITING") || target.detail().startsWith("cannot download");
-        boolean unsettled = UNSETTLED.contains(target.state()) || (lacking && hasIntactPeer(view.fact(), member));
+        int running = read.map(event -> event.fact().copy().version()).orElse(Copy.ABSENT);
+        boolean truthful =
+                !Set.of("CURRENT", "DRIFTED").contains(target.state()) || running == version(target.versionId());
         findings.eventually(
                 Promise.D3,
-                !history.nodes().contains(member) || (truthful && !unsettled),
+                !history.nodes().contains(member) || (truthful && allowed.atTheEnd(view, member, target, running)),
                 () -> member + " has not reached the desired version of " + name + "; its state is " + target,
                 view,
                 read.isPresent() ? read.get() : view);
-    }
-
-    /** Whether a member that was a target of the same deployments is current, and none of its versions was corrupted. */
-    private boolean hasIntactPeer(Rollout view, String member) {
-        return view.members().entrySet().stream()
-                .filter(peer -> peer.getValue().state().equals("CURRENT"))
-                .map(Map.Entry::getKey)
-                .filter(peer -> deployments.values().stream()
-                        .map(deploy -> deploy.fact().targets())
-                        .allMatch(targets -> targets.contains(peer) == targets.contains(member)))
-                .anyMatch(peer -> history.last(
-                                Corrupted.class,
-                                damage -> damage.node().equals(peer)
-                                        && damage.fact().path().contains(view.name()))
-                        .isEmpty());
     }
 
     /** Reports abbreviate the IDs that hooks get in full. */

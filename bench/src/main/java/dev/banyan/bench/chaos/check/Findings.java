@@ -70,6 +70,15 @@ final class Findings {
         }
     }
 
+    /** Checks a condition that later events can satisfy until a deadline, in milliseconds since the start of the run. */
+    void by(long deadline, Promise promise, boolean holds, Supplier<String> summary, Event<?>... evidence) {
+        if (history.endedAt() > deadline) {
+            always(promise, holds, summary, evidence);
+        } else {
+            eventually(promise, holds, summary, evidence);
+        }
+    }
+
     private boolean counted(Promise promise, boolean holds) {
         checks.merge(promise, 1L, Long::sum);
         return holds;

@@ -61,6 +61,7 @@ final class HookChecks {
         Optional<Event<Write>> write = order.write(read.fact().name(), version);
         // A node that cannot record the run reports the hook as failed, and the operator sends again.
         if (write.isEmpty()
+                || history.corrupted(read.node(), "state/hooks/", write.get().start(), read.end())
                 || (!write.get().fact().result().succeeded()
                         && history.had(
                                 FaultKind.DISK_FULL, read.node(), write.get().start(), read.end()))) {

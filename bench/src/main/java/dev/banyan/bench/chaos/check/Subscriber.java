@@ -8,12 +8,11 @@ import dev.banyan.bench.chaos.history.Observation.Notified;
 import dev.banyan.bench.chaos.history.Observation.Opened;
 import dev.banyan.bench.chaos.history.Observation.Signal;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** All that one subscription saw. */
@@ -23,8 +22,8 @@ final class Subscriber {
 
     private final Event<Opened> opened;
     private final List<Event<Delivered>> deliveries = new ArrayList<>();
-    private final Set<Message> messages = new HashSet<>();
-    private final List<Gap> gaps = new ArrayList<>();
+    private final Map<Message, Event<Delivered>> messages = new HashMap<>();
+    private final List<Event<Gap>> gaps = new ArrayList<>();
     private final List<Event<Notified>> notices = new ArrayList<>();
 
     private Subscriber(Event<Opened> opened) {
@@ -38,11 +37,11 @@ final class Subscriber {
         for (Event<Delivered> event : history.all(Delivered.class)) {
             Subscriber subscriber = find(byId, event.fact().id());
             subscriber.deliveries.add(event);
-            subscriber.messages.add(
-                    new Message(event.fact().batch(), event.fact().index()));
+            subscriber.messages.putIfAbsent(
+                    new Message(event.fact().batch(), event.fact().index()), event);
         }
         history.all(Gap.class)
-                .forEach(event -> find(byId, event.fact().id()).gaps.add(event.fact()));
+                .forEach(event -> find(byId, event.fact().id()).gaps.add(event));
         history.all(Notified.class)
                 .forEach(event -> find(byId, event.fact().id()).notices.add(event));
         return List.copyOf(byId.values());
@@ -70,13 +69,19 @@ final class Subscriber {
     }
 
     boolean received(Message message) {
-        return messages.contains(message);
+        return messages.containsKey(message);
+    }
+
+    Optional<Event<Delivered>> delivery(Message message) {
+        return Optional.ofNullable(messages.get(message));
     }
 
     /** Returns a gap that contains a number of a matching publisher. */
-    Optional<Gap> gap(Predicate<String> publisher, long number) {
+    Optional<Event<Gap>> gap(Predicate<String> publisher, long number) {
         return gaps.stream()
-                .filter(gap -> gap.from() <= number && number <= gap.to() && publisher.test(gap.publisher()))
+                .filter(gap -> gap.fact().from() <= number
+                        && number <= gap.fact().to()
+                        && publisher.test(gap.fact().publisher()))
                 .findFirst();
     }
 
@@ -91,8 +96,13 @@ final class Subscriber {
         return notice(Signal.REPLAYED, 0).isPresent();
     }
 
-    /** Returns whether the subscription lasted until the end of the history. */
-    boolean open() {
-        return notice(Signal.CLOSED, 0).isEmpty();
+    /** Returns when the subscription ended; {@link Long#MAX_VALUE} if it has not. */
+    long closedAt() {
+        return notice(Signal.CLOSED, 0).map(Event::end).orElse(Long.MAX_VALUE);
+    }
+
+    /** Returns whether the subscription was ready before a time. */
+    boolean readyBefore(long time) {
+        return notice(Signal.READY, 0).filter(ready -> ready.end() < time).isPresent();
     }
 }

@@ -3,9 +3,8 @@ package dev.banyan.bench.chaos.check;
 import dev.banyan.bench.chaos.check.Subscriber.Message;
 import dev.banyan.bench.chaos.history.Event;
 import dev.banyan.bench.chaos.history.History;
-import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Observation.Delivered;
-import dev.banyan.bench.chaos.history.Observation.Notified;
+import dev.banyan.bench.chaos.history.Observation.Gap;
 import dev.banyan.bench.chaos.history.Observation.Signal;
 import dev.banyan.bench.chaos.history.Observation.Start;
 import dev.banyan.bench.chaos.history.Operation.Ack;
@@ -17,16 +16,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /** Checks plain and durable topics: T1 to T5. */
 final class TopicChecks {
-    /**
-     * A node that stops this soon after a message may not have sent it. After a longer time, it has either sent the
-     * message or been cut off, which subscribers must be told.
-     */
+    /** The time, apart from outages, in which a message must arrive. */
     private static final Duration IN_TRANSIT_MAX = Duration.ofSeconds(30);
 
     /** Messages are recovered after an outage of up to a minute, to which a second fault can add. */
@@ -40,7 +38,9 @@ final class TopicChecks {
     private final List<Subscriber> subscribers;
     private final Map<Long, String> publishers = new HashMap<>();
     private final Set<String> identified;
-    /** Earlier releases do not give T2 and T3, and neither does a group that contains one of their nodes. */
+    private final Outages outages;
+
+    /** Builds before 0.2.0 do not guarantee T2 and T3, and neither does a group that contains one. */
     private final long upgradedAt;
 
     TopicChecks(History history, Findings findings) {
@@ -51,7 +51,8 @@ final class TopicChecks {
                 .forEach(event ->
                         publishers.put(event.fact().batch(), event.fact().publisher()));
         identified = new HashSet<>(publishers.values());
-        upgradedAt = history.upgradedAt();
+        outages = new Outages(history);
+        upgradedAt = history.legacyUntil();
     }
 
     void run() {
@@ -61,7 +62,13 @@ final class TopicChecks {
             List<Subscriber> own = byTopic.getOrDefault(batch.fact().topic(), List.of());
             for (int index = 0; index < batch.fact().acknowledged(); index++) {
                 if (batch.start() >= upgradedAt) {
-                    neverSilentlyLost(batch, index, own);
+                    for (Subscriber subscriber : own) {
+                        if (subscriber.opened().fact().start() == Start.LATEST
+                                && subscriber.readyBefore(batch.start())
+                                && subscriber.closedAt() > batch.start()) {
+                            arrives(batch, index, subscriber, own);
+                        }
+                    }
                 }
                 if (batch.fact().ack() == Ack.ALL && batch.start() >= upgradedAt) {
                     counted(batch, index, own);
@@ -105,50 +112,86 @@ final class TopicChecks {
         }
     }
 
-    /** Only subscriptions that last to the end can be judged, because a notice may take minutes. */
-    private void neverSilentlyLost(Event<Published> batch, int index, List<Subscriber> all) {
+    /** Lists the allowed outcomes of one message in one subscription. */
+    private void arrives(Event<Published> batch, int index, Subscriber subscriber, List<Subscriber> all) {
         Message message = new Message(batch.fact().batch(), index);
-        if (all.stream().noneMatch(subscriber -> subscriber.open() && subscriber.received(message))
-                && history.stopped(batch.node(), batch.start(), batch.end() + IN_TRANSIT_MAX.toMillis())) {
+        long due = due(batch, subscriber);
+        Function<String, Supplier<String>> summary = problem -> () ->
+                "message " + (index + 1) + " of batch " + message.batch() + " " + problem + " on " + subscriber.node();
+        Optional<Event<Delivered>> delivery = subscriber.delivery(message);
+        if (delivery.isPresent()) {
+            findings.always(
+                    Promise.T2,
+                    delivery.get().end() <= due,
+                    summary.apply("arrived later than the faults explain"),
+                    batch,
+                    delivery.get());
             return;
         }
-        for (Subscriber subscriber : all) {
-            Optional<Event<Notified>> ready = subscriber.notice(Signal.READY, 0);
-            if (subscriber.open()
-                    && subscriber.opened().fact().start() == Start.LATEST
-                    && ready.isPresent()
-                    && ready.get().end() < batch.start()) {
-                findings.eventually(
-                        Promise.T2,
-                        subscriber.received(message)
-                                || subscriber
-                                        .gap(publisherOf(batch), batch.fact().firstNumber() + index)
-                                        .isPresent()
-                                || interrupted(subscriber, batch),
-                        () -> "a subscription on " + subscriber.node() + " silently lost message " + (index + 1)
-                                + " of batch " + message.batch(),
-                        ready.get(),
-                        batch);
-            }
+        long noticeDue = batch.end() + NOTICE_DELAY_MAX.toMillis();
+        Optional<Event<Gap>> gap =
+                subscriber.gap(publisherOf(batch), batch.fact().firstNumber() + index);
+        if (gap.isPresent()) {
+            long until = Math.min(due, gap.get().end());
+            findings.always(
+                    Promise.T2,
+                    mayBeLost(batch, subscriber, until)
+                            || (isSlow(gap.get())
+                                    && outages.separated(batch.node(), subscriber.node(), batch.start(), until)),
+                    summary.apply("became a gap that no fault explains"),
+                    batch,
+                    gap.get());
+            return;
         }
+        boolean vanished = history.stopped(batch.node(), batch.start(), batch.end() + IN_TRANSIT_MAX.toMillis())
+                && all.stream().noneMatch(other -> other.closedAt() > due && other.received(message));
+        // Every member that is lost for good causes a notice, so a notice alone would excuse nearly every loss of a
+        // run.
+        long notifiedAt = Math.min(
+                subscriber.closedAt(),
+                subscriber
+                        .notice(Signal.INTERRUPTED, batch.start())
+                        .map(Event::start)
+                        .orElse(Long.MAX_VALUE));
+        findings.eventually(
+                Promise.T2,
+                vanished
+                        || closedInTransit(batch, subscriber)
+                        || (notifiedAt <= noticeDue && mayBeLost(batch, subscriber, due)),
+                summary.apply("was lost silently, or without a fault that explains it,"),
+                subscriber.opened(),
+                batch);
     }
 
-    /**
-     * Every member that is lost for good causes a notice, so a notice alone would excuse nearly every loss of a run. While
-     * the publisher's node runs, only a long outage may turn a gap into a notice.
-     */
-    private boolean interrupted(Subscriber subscriber, Event<Published> batch) {
-        long until = batch.end() + NOTICE_DELAY_MAX.toMillis();
-        return subscriber
-                        .notice(Signal.INTERRUPTED, batch.start())
-                        .filter(notice -> notice.start() <= until)
-                        .isPresent()
-                && (history.stopped(batch.node(), batch.start(), until)
-                        || history.last(
-                                        Incident.Fault.class,
-                                        fault -> fault.end() - fault.start() >= LONG_OUTAGE.toMillis()
-                                                && fault.overlaps(batch.start(), batch.end() + LONG_OUTAGE.toMillis()))
-                                .isPresent());
+    private long due(Event<Published> batch, Subscriber subscriber) {
+        return Math.min(
+                batch.end() + NOTICE_DELAY_MAX.toMillis(),
+                outages.deadline(batch.node(), subscriber.node(), batch.end(), IN_TRANSIT_MAX));
+    }
+
+    /** While the publisher's node runs, only a long outage can lose its messages. */
+    private boolean mayBeLost(Event<Published> batch, Subscriber subscriber, long until) {
+        return history.stopped(batch.node(), batch.start(), until)
+                || outages.separatedFor(
+                        LONG_OUTAGE,
+                        batch.node(),
+                        subscriber.node(),
+                        batch.start(),
+                        Math.min(until, batch.end() + IN_TRANSIT_MAX.toMillis()));
+    }
+
+    /** Whether a fault ended the subscription before the batch was due. Publishers may notice that late. */
+    private boolean closedInTransit(Event<Published> batch, Subscriber subscriber) {
+        long closedAt = subscriber.closedAt();
+        return closedAt <= due(batch, subscriber)
+                && closedAt >= batch.start() - IN_TRANSIT_MAX.toMillis()
+                // A core node that rejoins its cluster also ends its subscriptions.
+                && outages.disturbed(
+                        subscriber.node(), subscriber.node(), closedAt - IN_TRANSIT_MAX.toMillis(), closedAt);
+    }
+
+    private static boolean isSlow(Event<Gap> gap) {
+        return gap.fact().cause().equals("SLOW");
     }
 
     /** A message can reach a node and not its subscriber if the subscription is slow, is new or ends. */
@@ -160,15 +203,10 @@ final class TopicChecks {
                 .filter(subscriber -> subscriber.received(message)
                         || subscriber
                                 .gap(publisherOf(batch), number)
-                                .filter(gap -> gap.cause().equals("SLOW"))
+                                .filter(TopicChecks::isSlow)
                                 .isPresent()
-                        || subscriber
-                                .notice(Signal.READY, 0)
-                                .filter(ready -> ready.end() < batch.start())
-                                .isEmpty()
-                        || subscriber
-                                .notice(Signal.CLOSED, batch.start() - IN_TRANSIT_MAX.toMillis())
-                                .isPresent())
+                        || (!subscriber.readyBefore(batch.start()) && subscriber.closedAt() >= batch.start())
+                        || closedInTransit(batch, subscriber))
                 .map(Subscriber::node)
                 .distinct()
                 .count();

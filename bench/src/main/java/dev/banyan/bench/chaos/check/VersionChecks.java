@@ -12,6 +12,7 @@ import dev.banyan.bench.chaos.history.Observation.Read;
 import dev.banyan.bench.chaos.history.Operation.Pushed;
 import dev.banyan.bench.chaos.history.Operation.Sent;
 import dev.banyan.bench.chaos.history.Operation.Write;
+import dev.banyan.bench.chaos.history.Result;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -27,11 +28,15 @@ final class VersionChecks {
     /** An offer lasts 10 minutes. Those that end soon after the faults are not required to reach anyone. */
     private static final Duration OFFER_AGE_MAX = Duration.ofMinutes(5);
 
+    /** The time, apart from outages, in which a send must reach a member. */
+    private static final Duration DELIVERY_MAX = Duration.ofMinutes(1);
+
     private record Place(String node, String name) {}
 
     private final History history;
     private final Findings findings;
     private final WriteOrder order;
+    private final Outages outages;
     private final Map<Place, List<Event<Held>>> held = new LinkedHashMap<>();
     private final Map<Place, Event<Consumed>> consumed = new HashMap<>();
 
@@ -39,6 +44,7 @@ final class VersionChecks {
         this.history = history;
         this.findings = findings;
         order = new WriteOrder(history);
+        outages = new Outages(history);
         for (Event<Held> event : history.all(Held.class)) {
             held.computeIfAbsent(new Place(event.node(), event.fact().name()), place -> new ArrayList<>())
                     .add(event);
@@ -60,6 +66,11 @@ final class VersionChecks {
             }
         }
         newest.values().forEach(this::converges);
+        for (Event<Write> send : history.all(Write.class, event -> event.fact() instanceof Sent sent && sent.begun())) {
+            history.nodes().stream()
+                    .filter(member -> !member.equals(send.node()))
+                    .forEach(member -> arrives(send, member));
+        }
         history.all(Sent.class).forEach(this::exitCode);
         for (Event<Pushed> push :
                 history.all(Pushed.class, event -> event.fact().result().succeeded())) {
@@ -142,6 +153,42 @@ final class VersionChecks {
                 worst);
     }
 
+    /** A send arrives in time, unless its offer ends first, a later one replaces it, or the member cannot store it. */
+    private void arrives(Event<Write> send, String member) {
+        String name = send.fact().name();
+        long due = due(send, member);
+        findings.by(
+                due,
+                Promise.F5,
+                heldAt(new Place(member, name)).stream()
+                                .anyMatch(event -> event.start() <= due && !isOlder(event, send))
+                        || history.stopped(send.node(), send.start(), due)
+                        || due - send.start() > OFFER_AGE_MAX.toMillis()
+                        || history.last(
+                                        Sent.class,
+                                        later -> later.fact().name().equals(name)
+                                                && (later.fact().begun()
+                                                        || later.fact().result().code() == Result.UNKNOWN)
+                                                && later.start() > send.start()
+                                                && later.start() <= due)
+                                .isPresent()
+                        || cannotStore(send, member),
+                () -> member + " did not receive " + name + " v" + send.fact().version() + " in time",
+                send);
+    }
+
+    private long due(Event<Write> send, String member) {
+        return outages.deadline(send.node(), member, send.end(), DELIVERY_MAX);
+    }
+
+    /** A recipient that could not store a file intact has reported that, and does not try again. */
+    private boolean cannotStore(Event<Write> send, String member) {
+        long due = due(send, member);
+        return !send.fact().confirmed().contains(member)
+                && (history.had(FaultKind.DISK_FULL, member, send.start(), due)
+                        || history.corrupted(member, "received/." + send.fact().name() + ".", send.start(), due));
+    }
+
     private void converges(Event<Write> write) {
         boolean image = write.fact() instanceof Pushed;
         if (!image
@@ -154,11 +201,7 @@ final class VersionChecks {
         }
         for (String member : history.nodes()) {
             Place place = new Place(member, write.fact().name());
-            // A recipient that could not store a file has reported that, and does not try again.
-            if (!image
-                    && (member.equals(write.node())
-                            || consumed.containsKey(place)
-                            || history.had(FaultKind.DISK_FULL, member, write.start(), Long.MAX_VALUE))) {
+            if (!image && (member.equals(write.node()) || consumed.containsKey(place) || cannotStore(write, member))) {
                 continue;
             }
             List<Event<Held>> events = heldAt(place);

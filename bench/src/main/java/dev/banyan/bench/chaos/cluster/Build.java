@@ -38,6 +38,11 @@ public record Build(List<String> launcher, Set<Feature> features) {
         return new Build(launcher, features);
     }
 
+    /** Returns whether the build precedes 0.2.0, which added images, lifecycle hooks, and the guarantees T2 and T3. */
+    public boolean legacy() {
+        return !features.contains(Feature.IMAGE);
+    }
+
     private static boolean lists(String help, String command) {
         return help.lines().anyMatch(line -> line.startsWith("  " + command + "  "));
     }

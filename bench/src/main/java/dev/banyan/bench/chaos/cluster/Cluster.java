@@ -32,7 +32,7 @@ public final class Cluster {
     public static final List<String> STAGES = List.of("stage=test", "stage=live");
 
     /** The limit of each node's cache, and of its copies of sent files. It is small, so that a long run reaches it. */
-    public static final long CACHE_BYTES = 16 << 20;
+    public static final long CACHE_BYTES = 32 << 20;
 
     /** A run with clock faults mounts its own file system there. */
     public static final String SHARED_MEMORY = "/dev/shm";
@@ -44,20 +44,12 @@ public final class Cluster {
     private static final List<String> SMALL_TABLES = List.of(
             "banyan.live.tombstone-limit = 1000", "banyan.bulk.max-ended = 128", "banyan.bulk.resume-keep = 10m");
 
-    /** Logs the name, the digest and the first line of the content, and fails if that line says so. */
-    private static final String HOOK = """
-            file=$BANYAN_PATH
-            [ ! -d "$file" ] || file=$file/VERSION
-            read -r label <"$file" || exit 0
-            echo "$BANYAN_NAME $BANYAN_DIGEST $label" >>"$1"
-            case $label in *broken) exit 1 ;; esac
-            """;
-
     private final Testbed testbed;
     private final boolean smallTables;
     private final Path directory;
     private final Node.Environment environment;
     private final Set<Feature> features;
+    private final HookScript hooks;
     private final List<Node> nodes = new ArrayList<>();
     private volatile Build build;
     private volatile Optional<Node> guest = Optional.empty();
@@ -79,6 +71,8 @@ public final class Cluster {
                 Files.createDirectories(directory.resolve("scratch")),
                 recorder,
                 testbed.clockLibrary());
+        hooks = new HookScript(
+                environment.scratch().resolve("hook"), environment.logs().resolve("steps.hooks"));
         if (testbed.isolated() && testbed.clockLibrary() != null) {
             // libfaketime leaves its shared memory behind when a process is killed.
             Shell.run("mount", "-t", "tmpfs", "tmpfs", SHARED_MEMORY);
@@ -133,6 +127,11 @@ public final class Cluster {
         return environment.scratch();
     }
 
+    /** Returns the file to which all nodes append their hook runs, as {@code NODE PROGRAM ROLLBACK LABEL}. */
+    public Path stepLog() {
+        return hooks.stepLog();
+    }
+
     public String clientAddress() {
         return testbed.clientAddress();
     }
@@ -162,7 +161,7 @@ public final class Cluster {
      * @throws BenchException if one cannot be set up
      */
     public void setUp() throws IOException {
-        Files.writeString(scratch().resolve("hook"), HOOK);
+        hooks.write();
         List<String> init = new ArrayList<>(List.of("init"));
         writers().forEach(writer -> init.addAll(List.of("--deploy-from", writer.name())));
         install(issuer(), init);
@@ -216,13 +215,9 @@ public final class Cluster {
         List<String> lines = new ArrayList<>(List.of(
                 "banyan.admin.port = " + node.host().adminPort(),
                 "banyan.origin.limit = " + CACHE_BYTES,
-                "banyan.receive.hook = "
-                        + Wire.tree(List.of(
-                                "/bin/sh",
-                                scratch().resolve("hook").toString(),
-                                node.hookLog().toString())),
                 "banyan.receive.hook-from = "
                         + Wire.tree(writers().stream().map(Node::name).toList())));
+        lines.addAll(hooks.settings(node, build.legacy()));
         if (smallTables) {
             lines.addAll(SMALL_TABLES);
         }

@@ -221,10 +221,12 @@ public final class Node {
 
     /** Restarts the node gracefully with another build. */
     public void upgrade(Build next) {
+        long start = environment.recorder().now();
+        Incident.Upgraded upgraded = new Incident.Upgraded(build.legacy());
         stop();
         build = next;
-        environment.recorder().add(name, new Incident.Upgraded());
         start();
+        environment.recorder().add(start, name, upgraded);
     }
 
     /** Sets the difference between the node's wall clock and the real one. It takes effect within a second. */

@@ -1,7 +1,6 @@
 package dev.banyan.bench.chaos.cluster;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -14,7 +13,6 @@ import java.util.TreeMap;
 
 /** Inspects the files of a running node. */
 public final class StoredFiles {
-    private static final int HEAD_BYTES = 64;
 
     private StoredFiles() {}
 
@@ -41,10 +39,8 @@ public final class StoredFiles {
         return files;
     }
 
-    /** Identifies a file across renames and hard links: by its inode and, because inodes are reused, its first bytes. */
-    public static String identity(Path file) throws IOException {
-        try (InputStream in = Files.newInputStream(file)) {
-            return Files.getAttribute(file, "unix:ino") + "/" + Arrays.hashCode(in.readNBytes(HEAD_BYTES));
-        }
+    /** Identifies a file with this content across renames and hard links, but not across copies or further writes. */
+    public static String identity(Path file, byte[] content) throws IOException {
+        return Files.getAttribute(file, "unix:ino") + "/" + Arrays.hashCode(content);
     }
 }

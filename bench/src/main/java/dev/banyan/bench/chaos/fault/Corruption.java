@@ -1,9 +1,12 @@
 package dev.banyan.bench.chaos.fault;
 
+import dev.banyan.bench.chaos.cluster.Disk;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.StoredFiles;
+import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Recorder;
+import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -23,26 +26,38 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Flips bits of stored content: received files, versions, images, the cache, copies for patches, and durable messages. */
+/** Flips bits of stored content, partial copies, metadata and durable messages. */
 final class Corruption {
-    /** Smaller files are a node's identity and metadata, without which it may refuse to start. */
-    private static final long FILE_BYTES_MIN = 64 << 10;
+    /** Smaller files count as metadata. */
+    private static final int CONTENT_BYTES_MIN = 64 << 10;
 
-    /** The newest files are the most likely to be read again. */
+    /** Of content and of metadata each. The newest files are the most likely to be read again. */
     private static final int CANDIDATES_MAX = 24;
 
+    private static final int OLD_ONE_IN = 8;
+
     /**
-     * A file that is being written is verified as it arrives, and not read back. No program can notice damage that
-     * happens between its write and its commit.
+     * The files without which a node or a durable name refuses to work until an operator restores them, the run's own
+     * access, and the labels by which it recognizes a version.
      */
-    private static final long AGE_MILLIS_MIN = 1_000;
+    private static final Pattern SPARED = Pattern.compile(
+            "[^/]*|(state/)?(identity|issuer)/.*|state/admin\\..*|state/topics/.*/(messages\\.db.*|subscribers/.*)|.*/VERSION");
+
+    /** The first line of content names its version, and stays readable. */
+    private static final Pattern LABEL = Pattern.compile("\\S+ v\\d+.*\\n");
+
+    private static final int LABEL_BYTES_MAX = 64;
 
     private static final Pattern MESSAGE = Pattern.compile("m \\d+ \\d+ end");
+    /** Other nodes do not notice a shorter suspension. */
+    private static final long PAUSE_MILLIS_MIN = 1_000;
+
     private static final int MESSAGES_MAX = 8;
-    private static final int DATABASE_BYTES_MAX = 16 << 20;
+    private static final int FILE_BYTES_MAX = 16 << 20;
 
     private record Candidate(Path file, BasicFileAttributes attributes, long changedMillis) {}
 
@@ -55,25 +70,33 @@ final class Corruption {
     }
 
     /**
-     * Damages about half of the newest files of each node. Returns the details for the history.
+     * Damages each node's partial copies, about half of its newest files, and some older ones.
+     * Returns the details for the history.
      *
      * @param store the node whose durable messages are damaged; always the same one, so that a second copy survives
      */
     String damage(List<Node> nodes, Node store) throws IOException {
         int count = 0;
         for (Node node : nodes) {
-            count += node.disk().use(() -> damage(node));
+            count += suspended(node, () -> damage(node));
         }
-        return count + " files, and " + store.disk().use(() -> damageMessages(store)) + " messages on " + store.name();
+        return count + " files, and " + suspended(store, () -> flipMessages(store)) + " messages on " + store.name();
     }
 
-    private int damageMessages(Node store) throws IOException {
-        // A running database moves rows, so a position could belong to something else by the time of the write.
-        store.signal("STOP");
+    /** A running node moves and replaces data, so a position could belong to something else by the time of the write. */
+    private int suspended(Node node, Disk.Access<Integer> damage) throws IOException {
+        long start = recorder.now();
+        node.signal("STOP");
         try {
-            return flipMessages(store);
+            return node.disk().use(damage);
         } finally {
-            store.signal("CONT");
+            node.signal("CONT");
+            if (recorder.now() - start >= PAUSE_MILLIS_MIN) {
+                recorder.add(
+                        start,
+                        "",
+                        new Incident.Fault(FaultKind.PAUSE, List.of(node.name()), "while its files were damaged"));
+            }
         }
     }
 
@@ -82,7 +105,7 @@ final class Corruption {
         for (Path file : StoredFiles.below(store.directory()).keySet()) {
             if (file.endsWith("messages.db")) {
                 try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-                    byte[] bytes = Channels.newInputStream(channel).readNBytes(DATABASE_BYTES_MAX);
+                    byte[] bytes = Channels.newInputStream(channel).readNBytes(FILE_BYTES_MAX);
                     List<Integer> positions = MESSAGE.matcher(new String(bytes, StandardCharsets.ISO_8859_1))
                             .results()
                             .map(MatchResult::start)
@@ -97,33 +120,38 @@ final class Corruption {
         return count;
     }
 
+    /** Returns whether a node has stored a part of a file that it is still receiving. */
+    static boolean hasPartialCopy(Node node) {
+        File[] copies = node.received()
+                .toFile()
+                .listFiles(file -> isPartialCopy(file.toPath()) && file.length() >= CONTENT_BYTES_MIN);
+        return copies != null && copies.length > 0;
+    }
+
+    private static boolean isPartialCopy(Path file) {
+        return file.toString().endsWith(".part");
+    }
+
     private int damage(Node node) throws IOException {
-        long newest = System.currentTimeMillis() - AGE_MILLIS_MIN;
         List<Candidate> candidates = new ArrayList<>();
         for (Map.Entry<Path, BasicFileAttributes> file :
                 StoredFiles.below(node.directory()).entrySet()) {
-            if (file.getValue().size() >= FILE_BYTES_MIN
-                    && !isBeingReceived(node, file.getKey())
-                    && !file.getKey().startsWith(node.directory().resolve("state/topics"))) {
+            if (!SPARED.matcher(node.directory().relativize(file.getKey()).toString())
+                    .matches()) {
                 candidates.add(new Candidate(file.getKey(), file.getValue(), changedMillis(file.getKey())));
             }
         }
-        List<Candidate> chosen = candidates.stream()
-                .filter(candidate -> candidate.changedMillis() < newest)
-                .sorted(Comparator.comparingLong(Candidate::changedMillis).reversed())
-                .limit(CANDIDATES_MAX)
-                .filter(candidate -> random.nextBoolean())
-                .toList();
+        candidates.sort(Comparator.comparingLong(Candidate::changedMillis).reversed());
+        int content = 0;
+        int metadata = 0;
         int count = 0;
-        for (Candidate candidate : chosen) {
-            count += flip(node, candidate.file(), candidate.attributes()) ? 1 : 0;
+        for (Candidate candidate : candidates) {
+            int rank = candidate.attributes().size() >= CONTENT_BYTES_MIN ? content++ : metadata++;
+            if (isPartialCopy(candidate.file()) || random.nextInt(rank < CANDIDATES_MAX ? 2 : OLD_ONE_IN) == 0) {
+                count += flip(node, candidate.file(), candidate.attributes()) ? 1 : 0;
+            }
         }
         return count;
-    }
-
-    /** Partial copies are hidden. A stalled transfer keeps them open, but a node that starts verifies them. */
-    private static boolean isBeingReceived(Node node, Path file) {
-        return node.pid().isPresent() && ("/" + node.directory().relativize(file)).contains("/.");
     }
 
     /** The inode's change time, because received files keep the modification time of their source, and images have a fixed one. */
@@ -137,17 +165,20 @@ final class Corruption {
 
     private boolean flip(Node node, Path file, BasicFileAttributes attributes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-            String identity = StoredFiles.identity(file);
-            // The first line names the version, and stays readable.
-            long position = FILE_BYTES_MIN / 2 + random.nextLong(attributes.size() - FILE_BYTES_MIN / 2);
-            ByteBuffer cell = ByteBuffer.allocate(1);
-            if (channel.read(cell, position) < 1) {
+            byte[] data = Channels.newInputStream(channel).readNBytes(FILE_BYTES_MAX);
+            Matcher label = LABEL.matcher(
+                    new String(data, 0, Math.min(data.length, LABEL_BYTES_MAX), StandardCharsets.ISO_8859_1));
+            int from = label.lookingAt() ? label.end() : 0;
+            if (from == data.length) {
                 return false;
             }
+            int position = random.nextInt(from, data.length);
+            data[position] ^= 1;
             recorder.add(
                     node.name(),
-                    new Incident.Corrupted(node.directory().relativize(file).toString(), identity));
-            channel.write(ByteBuffer.wrap(new byte[] {(byte) (cell.get(0) ^ 1)}), position);
+                    new Incident.Corrupted(
+                            node.directory().relativize(file).toString(), StoredFiles.identity(file, data)));
+            channel.write(ByteBuffer.wrap(data, position, 1), position);
             Files.setLastModifiedTime(file, attributes.lastModifiedTime());
             return true;
         } catch (NoSuchFileException | AccessDeniedException e) {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /** Injects and repairs faults. Thread-safe, but only one thread at a time may inject network faults. */
 public final class FaultInjector {
@@ -22,20 +23,25 @@ public final class FaultInjector {
     private static final List<Duration> CLOCK_OFFSETS =
             List.of(Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofHours(1));
 
+    /** How long a corruption waits for a transfer to be in progress. */
+    private static final Duration TRANSFER_WAIT_MAX = Duration.ofSeconds(10);
+
+    private static final Duration POLL = Duration.ofMillis(100);
+
     private final Cluster cluster;
     private final Recorder recorder;
     private final Period period;
-    private final boolean powerLoss;
+    private final Set<FaultKind> kinds;
 
     /**
      * @param period its end repairs the faults in progress at once
-     * @param powerLoss whether the run has power losses
+     * @param kinds all kinds of the run
      */
-    public FaultInjector(Cluster cluster, Recorder recorder, Period period, boolean powerLoss) {
+    public FaultInjector(Cluster cluster, Recorder recorder, Period period, Set<FaultKind> kinds) {
         this.cluster = cluster;
         this.recorder = recorder;
         this.period = period;
-        this.powerLoss = powerLoss;
+        this.kinds = kinds;
     }
 
     /** Injects faults one after the other until the period ends. Returns once the last one is repaired. */
@@ -46,10 +52,7 @@ public final class FaultInjector {
             }
             List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
             // A node may refuse to start with a full disk, so that fault excludes those of its process.
-            boolean exclusive = switch (fault.kind()) {
-                case PARTITION, ONE_WAY, PACKET_LOSS, CLOCK_JUMP -> false;
-                default -> true;
-            };
+            boolean exclusive = !fault.kind().isNetwork() && fault.kind() != FaultKind.CLOCK_JUMP;
             List<Node> locked = exclusive ? nodes : List.of();
             locked.forEach(node -> node.control().lock());
             try {
@@ -70,12 +73,16 @@ public final class FaultInjector {
     private String inject(PlannedFault fault, List<Node> nodes, Random random) throws IOException {
         Duration length = fault.length();
         return switch (fault.kind()) {
-            case KILL -> random.nextInt(4) == 0 ? restart(nodes, length, Node::stop, "SIGTERM") : kill(nodes, length);
-            case POWER_LOSS -> losePower(nodes, length);
-            case RESTART_ALL -> powerLoss ? losePower(nodes, length) : kill(nodes, length);
+            case KILL ->
+                random.nextInt(4) == 0
+                        ? restart(nodes, length, random, Node::stop, "SIGTERM")
+                        : kill(nodes, length, random);
+            case POWER_LOSS -> losePower(nodes, length, random);
+            case RESTART_ALL ->
+                kinds.contains(FaultKind.POWER_LOSS) ? losePower(nodes, length, random) : kill(nodes, length, random);
             case PAUSE -> pause(nodes, length);
             case STARVE -> starve(nodes, length);
-            case CORRUPT -> new Corruption(recorder, random).damage(nodes, cluster.issuer());
+            case CORRUPT -> corruptDuringTransfer(nodes, random);
             case PARTITION, ONE_WAY -> partition(nodes, length, fault.kind() == FaultKind.PARTITION);
             case PACKET_LOSS -> losePackets(nodes, length, LOSS_PERCENTS.get(random.nextInt(LOSS_PERCENTS.size())));
             case DISK_FULL -> fillDisk(nodes.get(0), length);
@@ -89,18 +96,34 @@ public final class FaultInjector {
         };
     }
 
-    private String kill(List<Node> nodes, Duration length) {
-        return restart(nodes, length, Node::kill, "SIGKILL");
+    private String corruptDuringTransfer(List<Node> nodes, Random random) throws IOException {
+        long deadline = recorder.now() + TRANSFER_WAIT_MAX.toMillis();
+        while (nodes.stream().noneMatch(Corruption::hasPartialCopy) && recorder.now() < deadline && !period.ended()) {
+            hold(POLL);
+        }
+        return new Corruption(recorder, random).damage(nodes, cluster.issuer());
     }
 
-    private String losePower(List<Node> nodes, Duration length) {
+    private String kill(List<Node> nodes, Duration length, Random random) throws IOException {
+        return restart(nodes, length, random, Node::kill, "SIGKILL");
+    }
+
+    private String losePower(List<Node> nodes, Duration length, Random random) throws IOException {
         // All stop before the first disk does, so that none can act on another's failure.
         Parallel.forEach(nodes, node -> node.signal("STOP"));
-        return restart(nodes, length, Node::losePower, "unsynced writes are lost");
+        return restart(nodes, length, random, Node::losePower, "unsynced writes are lost");
     }
 
-    private String restart(List<Node> nodes, Duration length, Parallel.Action<Node> stop, String detail) {
+    private String restart(List<Node> nodes, Duration length, Random random, Parallel.Action<Node> stop, String detail)
+            throws IOException {
         Parallel.forEach(nodes, stop);
+        // A node reads most of its metadata only when it starts.
+        if (kinds.contains(FaultKind.CORRUPT) && random.nextBoolean()) {
+            Node victim = nodes.get(random.nextInt(nodes.size()));
+            long start = recorder.now();
+            String damage = new Corruption(recorder, random).damage(List.of(victim), cluster.issuer());
+            recorder.add(start, "", new Incident.Fault(FaultKind.CORRUPT, List.of(victim.name()), damage));
+        }
         hold(length);
         Parallel.forEach(nodes, Node::start);
         return detail;

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * Derives the faults of a run from its seed: one sequence that affects processes, and a concurrent one that affects
  * their surroundings. Each sequence uses all its kinds before it repeats one.
  *
- * <p>Loss of messages can be judged only for subscriptions that last to the end. All nodes therefore restart only in the
+ * <p>A notice of lost messages can take minutes, and reaches only subscriptions that last. All nodes therefore restart only in the
  * first round or the first third of a run, and two nodes are spared from other restarts.
  */
 public final class FaultPlan {
@@ -32,6 +32,9 @@ public final class FaultPlan {
 
     private static final Duration LONG = Duration.ofSeconds(75);
     private static final int DELAY_SECONDS_MAX = 10;
+
+    /** A shorter run may not complete its first round. */
+    private static final Duration FULL_ROUND = Duration.ofMinutes(3);
 
     private final Random random;
     private final int nodes;
@@ -66,6 +69,22 @@ public final class FaultPlan {
                 .toList();
     }
 
+    /**
+     * Returns how many of the first faults of a sequence every run must complete: those up to its first power loss or
+     * network fault, if it has one.
+     */
+    public static int essentialCount(List<PlannedFault> sequence) {
+        return 1
+                + IntStream.range(0, sequence.size())
+                        .filter(index -> isEssential(sequence.get(index).kind()))
+                        .findFirst()
+                        .orElse(-1);
+    }
+
+    private static boolean isEssential(FaultKind kind) {
+        return kind == FaultKind.POWER_LOSS || kind.isNetwork();
+    }
+
     /** Returns the indexes of the nodes that are never restarted: alternately the first and the last, so both roles. */
     public static List<Integer> steadyNodes(int nodes, int steady) {
         return IntStream.range(0, steady)
@@ -83,6 +102,13 @@ public final class FaultPlan {
             // At first, the nodes have stored nothing.
             if (planned == 0 && round.remove(FaultKind.CORRUPT)) {
                 round.add(Math.min(FAULTS_BEFORE_CORRUPTION, round.size()), FaultKind.CORRUPT);
+            }
+            if (planned == 0 && duration.compareTo(FULL_ROUND) < 0) {
+                round.stream()
+                        .filter(FaultPlan::isEssential)
+                        .findFirst()
+                        .filter(kind -> round.indexOf(kind) > 1)
+                        .ifPresent(kind -> Collections.swap(round, 1, round.indexOf(kind)));
             }
             for (FaultKind kind : round) {
                 // The first round always has it, and later ones less often, because it takes long.

@@ -22,6 +22,11 @@ public enum FaultKind {
     DISK_FULL,
     CLOCK_JUMP;
 
+    /** Returns whether the fault drops packets. */
+    public boolean isNetwork() {
+        return this == PARTITION || this == ONE_WAY || this == PACKET_LOSS;
+    }
+
     @Override
     public String toString() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');

@@ -69,9 +69,16 @@ public final class History {
         return last(Incident.Healed.class, event -> true).map(Event::end).orElse(Long.MAX_VALUE);
     }
 
-    /** Returns when the last node was upgraded; 0 if none was. */
-    public long upgradedAt() {
-        return last(Incident.Upgraded.class, event -> true).map(Event::end).orElse(0L);
+    /** Returns the time of the last event; 0 if there is none. */
+    public long endedAt() {
+        return events.isEmpty() ? 0 : events.get(events.size() - 1).end();
+    }
+
+    /** Returns when the last build before 0.2.0 was replaced; 0 if the run had none. */
+    public long legacyUntil() {
+        return last(Incident.Upgraded.class, event -> event.fact().legacy())
+                .map(Event::end)
+                .orElse(0L);
     }
 
     /** Returns whether a node's process ended in an interval. */
@@ -97,6 +104,16 @@ public final class History {
                         fault -> fault.fact().kind() == kind
                                 && fault.fact().nodes().contains(node)
                                 && fault.overlaps(from, to))
+                .isPresent();
+    }
+
+    /** Returns whether the run damaged a file of a node, whose path contains a text, in an interval. */
+    public boolean corrupted(String node, String pathPart, long from, long to) {
+        return last(
+                        Incident.Corrupted.class,
+                        damage -> damage.node().equals(node)
+                                && damage.fact().path().contains(pathPart)
+                                && damage.overlaps(from, to))
                 .isPresent();
     }
 }

@@ -33,8 +33,12 @@ public sealed interface Incident extends Fact {
         }
     }
 
-    /** The replacement of a node's build, between a stop and a start. */
-    record Upgraded() implements Incident {
+    /**
+     * The replacement of a node's build, from its stop until it serves requests again.
+     *
+     * @param legacy whether the replaced build precedes 0.2.0, and so does not guarantee T2 and T3
+     */
+    record Upgraded(boolean legacy) implements Incident {
         @Override
         public String text() {
             return "upgraded";
@@ -44,7 +48,7 @@ public sealed interface Incident extends Fact {
     /**
      * A file that the run has damaged.
      *
-     * @param file identifies the file and the content that it had, under any of its names
+     * @param file identifies the file and its damaged content, under any of its names
      */
     record Corrupted(String path, String file) implements Incident {
         @Override

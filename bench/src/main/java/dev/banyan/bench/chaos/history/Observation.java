@@ -51,6 +51,25 @@ public sealed interface Observation extends Fact {
         }
     }
 
+    /**
+     * The start of the deployment's hook, which takes the member out of service. These events and {@link Passed} are in
+     * their true order across all nodes.
+     */
+    record Switched(int version, boolean rollback) implements Observation {
+        @Override
+        public String text() {
+            return (rollback ? "rolled back to v" : "switched to v") + version;
+        }
+    }
+
+    /** A run of {@code after-healthy}, which returns the member to service. */
+    record Passed(int version) implements Observation {
+        @Override
+        public String text() {
+            return "passed the health gate with v" + version;
+        }
+    }
+
     /** An event of a subscription. */
     sealed interface Subscription extends Observation {
         /** Returns the number of the subscription, which is unique in the run. */
@@ -148,8 +167,13 @@ public sealed interface Observation extends Fact {
         }
     }
 
-    /** The status of a deployment. */
-    record Rollout(String name, String generation, String state, Map<String, Target> members) implements Observation {
+    /**
+     * The status of a deployment.
+     *
+     * @param ofCommand whether it is the report with which a command ended; the event then spans the command
+     */
+    record Rollout(String name, String generation, String state, Map<String, Target> members, boolean ofCommand)
+            implements Observation {
         @Override
         public String text() {
             return "deployment " + name + " is at " + generation + ", " + state + ": " + new TreeMap<>(members);

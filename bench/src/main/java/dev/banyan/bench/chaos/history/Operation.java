@@ -72,10 +72,18 @@ public sealed interface Operation extends Fact {
     }
 
     /**
+     * The limits of a rollout.
+     *
+     * @param canaries the members that must pass their health gate before any other switches; 0 or more
+     * @param batch the most members that may switch at once; positive
+     */
+    record Waves(int canaries, int batch) {}
+
+    /**
      * {@code banyan deploy}.
      *
      * @param targets the members that match the selector
-     * @param broken whether the version's hook fails
+     * @param broken whether the version's hook or health check fails
      * @param current the members that the command reports as current
      */
     record Deployed(
@@ -83,6 +91,7 @@ public sealed interface Operation extends Fact {
             int version,
             String selector,
             List<String> targets,
+            Waves waves,
             boolean broken,
             Result result,
             List<String> current)
@@ -94,8 +103,9 @@ public sealed interface Operation extends Fact {
 
         @Override
         public String text() {
-            return "deploy " + name + " v" + version + (broken ? " (broken)" : "") + " --where " + selector + ": "
-                    + result + "; current " + current;
+            return "deploy " + name + " v" + version + (broken ? " (broken)" : "") + " --where " + selector
+                    + " --canary " + waves.canaries() + " --batch " + waves.batch() + ": " + result + "; current "
+                    + current;
         }
     }
 

@@ -25,8 +25,11 @@ import java.util.regex.Pattern;
  * @param bytes the size of the file, or of each large file of the directory; at least 1 KiB
  */
 record Content(String name, int bytes, boolean directory) {
-    /** The hook fails for every version that is a multiple of this, if the name is that of the deployment. */
-    private static final int BROKEN_EVERY = 5;
+    /** Multiples of this version of the deployment fail: alternately their health check and their hook. */
+    private static final int BROKEN_EVERY = 3;
+
+    /** Smaller content gets no patch. */
+    static final int PATCHED_BYTES = 1_050 << 10;
 
     private static final Pattern LABEL = Pattern.compile("\\S+ v(\\d{1,9})\\b");
     private static final String LABEL_FILE = "VERSION";
@@ -63,7 +66,8 @@ record Content(String name, int bytes, boolean directory) {
     }
 
     private byte[] label(int version) {
-        return (name + " v" + version + (broken(version) ? " broken" : "") + "\n").getBytes(StandardCharsets.US_ASCII);
+        String defect = version % 2 == 0 ? " broken" : " unhealthy";
+        return (name + " v" + version + (broken(version) ? defect : "") + "\n").getBytes(StandardCharsets.US_ASCII);
     }
 
     /** One file changes with every version, one with every third, one never, and one has a new name each time. */
@@ -111,8 +115,8 @@ record Content(String name, int bytes, boolean directory) {
     Copy read(Path path) throws IOException {
         if (!directory) {
             try {
-                String identity = StoredFiles.identity(path);
-                return judge(Files.readAllBytes(path), identity);
+                byte[] data = Files.readAllBytes(path);
+                return judge(data, StoredFiles.identity(path, data));
             } catch (NoSuchFileException e) {
                 return Copy.NONE;
             }
@@ -144,8 +148,8 @@ record Content(String name, int bytes, boolean directory) {
         List<Copy.Defect> defects = new ArrayList<>();
         for (Map.Entry<String, byte[]> entry : expected.entrySet()) {
             Path file = root.resolve(entry.getKey());
-            defects.addAll(
-                    defects(entry.getKey(), entry.getValue(), Files.readAllBytes(file), StoredFiles.identity(file)));
+            byte[] data = Files.readAllBytes(file);
+            defects.addAll(defects(entry.getKey(), entry.getValue(), data, StoredFiles.identity(file, data)));
         }
         return new Copy(version, defects);
     }

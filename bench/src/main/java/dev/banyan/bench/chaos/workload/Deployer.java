@@ -10,6 +10,7 @@ import dev.banyan.bench.chaos.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,8 +20,11 @@ import java.util.TreeMap;
 final class Deployer implements Workload {
     static final String NAME = "shop";
 
-    private static final Content SHOP = new Content(NAME, 96 << 10, true);
+    private static final Content SHOP = new Content(NAME, Content.PATCHED_BYTES / 3, true);
     private static final int SAME_SELECTOR_ONE_IN = 3;
+
+    /** With the default times, a run would have room for few rollouts. */
+    private static final List<String> HEALTH_GATE = List.of("--min-healthy", "1s", "--health-timeout", "2s");
 
     private final Clients clients;
     private final List<String> selectors;
@@ -31,6 +35,9 @@ final class Deployer implements Workload {
     private int stable;
 
     private boolean rolledBack;
+
+    /** Whether the last deployment was broken. Its automatic rollback precludes a manual one. */
+    private boolean withdrawn;
 
     /** @param selectors those from which each deployment chooses one */
     Deployer(Clients clients, List<String> selectors) {
@@ -56,31 +63,33 @@ final class Deployer implements Workload {
         if (deployer.isEmpty()) {
             return;
         }
-        if (stable >= 2 && (!rolledBack || clients.oneIn(2))) {
+        if (stable >= 2 && !withdrawn && (!rolledBack || clients.oneIn(2))) {
             rollBack(deployer.get());
         } else {
             // After the faults, the run only waits for a first rollback, which needs two versions of one selector.
             selector += clients.faults().ended() || clients.oneIn(SAME_SELECTOR_ONE_IN) ? 0 : 1;
+            if (clients.faults().ended()) {
+                skipTo(false);
+            }
             deploy(deployer.get(), selectors.get(selector % selectors.size()));
         }
     }
 
     private void deploy(Node deployer, String selector) throws IOException {
         Path path = sources.add(SHOP.write(sources.directory(), ++version));
-        String batch = clients.oneOf(List.of("50%", "100%"));
+        List<String> targets = clients.cluster().selectedBy(selector);
+        int percent = clients.oneOf(List.of(50, 50, 100));
+        Operation.Waves waves =
+                new Operation.Waves(clients.random().nextInt(2), Math.max(1, targets.size() * percent / 100));
+        List<String> words = new ArrayList<>(List.of("deploy", path.toString(), "--name", NAME, "--where", selector));
+        words.addAll(List.of("--batch", percent + "%", "--supersede", "--json"));
+        words.addAll(HEALTH_GATE);
+        if (waves.canaries() > 0) {
+            words.addAll(List.of("--canary", Integer.toString(waves.canaries())));
+        }
         long start = clients.recorder().now();
-        Reply reply = clients.command(
-                deployer,
-                "deploy",
-                path.toString(),
-                "--name",
-                NAME,
-                "--where",
-                selector,
-                "--batch",
-                batch,
-                "--supersede",
-                "--json");
+        Reply reply = clients.command(deployer, words.toArray(String[]::new));
+        withdrawn = SHOP.broken(version) && reply.json().path("finished").asBoolean();
         stable += reply.result().succeeded() ? 1 : 0;
         clients.recorder()
                 .add(
@@ -90,10 +99,12 @@ final class Deployer implements Workload {
                                 NAME,
                                 version,
                                 selector,
-                                clients.cluster().selectedBy(selector),
+                                targets,
+                                waves,
                                 SHOP.broken(version),
                                 reply.result(),
                                 List.copyOf(current(reply).keySet())));
+        recordStatus(start, deployer, reply, true);
         clients.files().read(SHOP);
     }
 
@@ -111,6 +122,7 @@ final class Deployer implements Workload {
                                 reply.result(),
                                 reply.json().path("succeeded").asBoolean(),
                                 current(reply)));
+        recordStatus(start, deployer, reply, true);
         clients.files().read(SHOP);
     }
 
@@ -126,36 +138,51 @@ final class Deployer implements Workload {
     public void observe() throws IOException {
         for (Node node : clients.cluster().writers()) {
             long start = clients.recorder().now();
-            Reply reply = node.admin().get("/v1/deployments/" + NAME);
-            JsonNode status = reply.json();
-            Map<String, Observation.Target> members = new TreeMap<>();
-            for (JsonNode member : status.path("members")) {
-                members.put(
-                        member.path("name").asText(),
-                        new Observation.Target(
-                                member.path("state").asText(),
-                                member.path("version").asText(),
-                                member.path("detail").asText()));
-            }
-            JsonNode generation = status.path("generation");
-            clients.recorder()
-                    .add(
-                            start,
-                            node.name(),
-                            new Observation.Rollout(
-                                    NAME,
-                                    generation.path("id").asText(),
-                                    generation
-                                            .path("state")
-                                            .asText(reply.result().toString()),
-                                    members));
+            recordStatus(start, node, node.admin().get("/v1/deployments/" + NAME), false);
         }
         clients.files().read(SHOP);
     }
 
+    private void recordStatus(long start, Node node, Reply reply, boolean ofCommand) {
+        JsonNode status = reply.json();
+        if (ofCommand && !status.path("finished").asBoolean()) {
+            return;
+        }
+        Map<String, Observation.Target> members = new TreeMap<>();
+        for (JsonNode member : status.path("members")) {
+            members.put(
+                    member.path("name").asText(),
+                    new Observation.Target(
+                            member.path("state").asText(),
+                            member.path("version").asText(),
+                            member.path("detail").asText()));
+        }
+        JsonNode generation = status.path("generation");
+        clients.recorder()
+                .add(
+                        start,
+                        node.name(),
+                        new Observation.Rollout(
+                                NAME,
+                                generation.path("id").asText(),
+                                generation.path("state").asText(reply.result().toString()),
+                                members,
+                                ofCommand));
+    }
+
+    /** Deploys a working version and then a broken one, so that every run checks waves and a rollback without excuses. */
     @Override
     public void finish() throws IOException {
-        version += SHOP.broken(version + 1) ? 1 : 0;
-        deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL);
+        for (boolean broken : List.of(false, true)) {
+            skipTo(broken);
+            deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL);
+        }
+    }
+
+    /** Chooses whether the next version is broken. */
+    private void skipTo(boolean broken) {
+        while (SHOP.broken(version + 1) != broken) {
+            version++;
+        }
     }
 }

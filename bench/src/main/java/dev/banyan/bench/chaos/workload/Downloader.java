@@ -22,7 +22,7 @@ import java.util.Optional;
 final class Downloader implements Workload {
     private static final int BYTES = 600 << 10;
     private static final List<Content> FILES =
-            List.of(new Content("data-a", BYTES, false), new Content("data-b", BYTES, false));
+            List.of(new Content("data-a", BYTES, false), new Content("data-b", Content.PATCHED_BYTES, false));
     private static final Content DAMAGED = new Content("damaged", BYTES / 4, false);
     private static final Content KEPT = new Content("kept", BYTES, false);
     private static final int CHANGE_ONE_IN = 20;

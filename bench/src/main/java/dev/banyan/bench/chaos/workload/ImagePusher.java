@@ -28,7 +28,7 @@ final class ImagePusher implements Workload {
     private static final String MANIFEST = "application/vnd.oci.image.manifest.v1+json";
     private static final String LAYER = "application/vnd.oci.image.layer.v1.tar";
     private static final Content BASE = new Content("base-layer", 100 << 10, false);
-    private static final Content TOP = new Content("top-layer", 200 << 10, false);
+    private static final Content TOP = new Content("top-layer", Content.PATCHED_BYTES, false);
 
     private final Clients clients;
     private final Sources sources;

@@ -6,9 +6,7 @@ import dev.banyan.bench.chaos.history.Copy;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Recorder;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -22,15 +20,14 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /** The application on every node: it reads the received names and the hook's log. Thread-safe. */
 final class ReceivedFiles {
     private static final int HOOK_FIELDS = 3;
+    private static final int STEP_FIELDS = 4;
 
     /** The read positions of one node's application. Guarded by the node's disk. */
-    private static final class Seen {
-        final Map<String, String> stamps = new HashMap<>();
-        long hookBytes;
-    }
+    private record Seen(Map<String, String> stamps, LogReader hooks) {}
 
     private final Cluster cluster;
     private final Recorder recorder;
+    private final LogReader steps;
     private final List<Content> watched = new CopyOnWriteArrayList<>();
     private final Map<String, Integer> versionsByDigest = new ConcurrentHashMap<>();
     private final Map<String, Seen> seen = new ConcurrentHashMap<>();
@@ -38,6 +35,7 @@ final class ReceivedFiles {
     ReceivedFiles(Cluster cluster, Recorder recorder) {
         this.cluster = cluster;
         this.recorder = recorder;
+        steps = new LogReader(cluster.stepLog(), STEP_FIELDS);
     }
 
     void watch(Content content) {
@@ -57,6 +55,7 @@ final class ReceivedFiles {
 
     /** Records the hook runs, and the names that have changed or whose node has restarted. */
     void poll() throws IOException {
+        readSteps();
         for (Node node : cluster.withGuest()) {
             for (Content content : watched) {
                 read(node, content, false);
@@ -66,6 +65,7 @@ final class ReceivedFiles {
 
     /** Records a name on all nodes, whether or not it has changed. */
     void read(Content content) throws IOException {
+        readSteps();
         for (Node node : cluster.withGuest()) {
             read(node, content, true);
         }
@@ -87,7 +87,8 @@ final class ReceivedFiles {
 
     private void read(Node node, Content content, boolean always) throws IOException {
         node.disk().use(() -> {
-            Seen state = seen.computeIfAbsent(node.name(), name -> new Seen());
+            Seen state = seen.computeIfAbsent(
+                    node.name(), name -> new Seen(new HashMap<>(), new LogReader(node.hookLog(), HOOK_FIELDS)));
             readHookLog(node, state);
             Path path = node.received().resolve(content.name());
             long start = recorder.now();
@@ -116,20 +117,8 @@ final class ReceivedFiles {
     }
 
     private void readHookLog(Node node, Seen state) throws IOException {
-        long added = node.hookLog().toFile().length() - state.hookBytes;
-        if (added <= 0) {
-            return;
-        }
-        ByteBuffer buffer = ByteBuffer.allocate(Math.toIntExact(added));
-        try (FileChannel log = FileChannel.open(node.hookLog())) {
-            log.read(buffer, state.hookBytes);
-        }
-        String text = new String(buffer.array(), 0, buffer.position(), StandardCharsets.ISO_8859_1);
-        String complete = text.substring(0, text.lastIndexOf('\n') + 1);
-        state.hookBytes += complete.length();
-        complete.lines()
-                .map(line -> line.split(" ", HOOK_FIELDS))
-                .filter(fields -> fields.length == HOOK_FIELDS)
+        state.hooks
+                .next()
                 .forEach(fields -> recorder.add(
                         node.name(),
                         new Observation.HookRan(
@@ -137,5 +126,18 @@ final class ReceivedFiles {
                                 fields[1],
                                 versionsByDigest.getOrDefault(
                                         Digests.PREFIX + fields[1], Content.versionOf(fields[2])))));
+    }
+
+    private synchronized void readSteps() throws IOException {
+        for (String[] fields : steps.next()) {
+            if (fields[3].startsWith(Deployer.NAME + " ")) {
+                int version = Content.versionOf(fields[3]);
+                recorder.add(
+                        fields[0],
+                        fields[1].equals("hook")
+                                ? new Observation.Switched(version, Boolean.parseBoolean(fields[2]))
+                                : new Observation.Passed(version));
+            }
+        }
     }
 }

@@ -17,16 +17,16 @@ import java.util.Optional;
 /** Sends new versions of a few names from changing sources, and single files that the recipients delete. */
 final class Sender implements Workload {
     private static final Content SMALL = new Content("config", 4 << 10, false);
-    private static final Content DIRECTORY = new Content("site", 128 << 10, true);
-    /** Large enough for a patch. */
+    private static final Content DIRECTORY = new Content("site", Content.PATCHED_BYTES / 3, true);
+
     private static final Content LARGE = new Content("model", 1_500 << 10, false);
 
-    private static final int INBOX_BYTES = 400 << 10;
+    private static final int INBOX_BYTES = 1_000 << 10;
     /** They are watched for as long as their transfers can be on offer. */
     private static final int INBOX_FILES_MAX = 40;
 
     /** Stretches a transfer to seconds, so that faults interrupt it. */
-    private static final String SLOW = "4mbit";
+    private static final String SLOW = "2mbit";
 
     private final Clients clients;
     private final Deque<Content> inbox = new ArrayDeque<>();
@@ -56,7 +56,8 @@ final class Sender implements Workload {
         if (source.isEmpty()) {
             return;
         }
-        switch (version % 4) {
+        // After the faults, the run only waits for a first patch.
+        switch (clients.faults().ended() && clients.recorder().hasProgressed(Feature.SEND) ? 0 : version % 4) {
             case 0 -> send(source.get(), LARGE);
             case 1 -> send(source.get(), DIRECTORY);
             case 2 -> send(source.get(), SMALL);
@@ -103,7 +104,8 @@ final class Sender implements Workload {
                         .map(member -> member.path("member").asText())
                         .toList()
                 : List.of();
-        boolean patched = content.equals(LARGE) && clients.cluster().features().contains(Feature.PATCH);
+        boolean patched = report.path("savings").path("patchBytes").asLong() > 0
+                && clients.cluster().features().contains(Feature.PATCH);
         clients.recorder()
                 .add(
                         start,

@@ -3,11 +3,8 @@ package dev.banyan.bench.chaos.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.bench.chaos.history.Copy;
-import dev.banyan.bench.chaos.history.Event;
-import dev.banyan.bench.chaos.history.Fact;
 import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.Feature;
-import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Incident.Cause;
 import dev.banyan.bench.chaos.history.Observation;
@@ -19,8 +16,6 @@ import dev.banyan.bench.chaos.history.Result;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,55 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each history has the nodes a and b, and its events are one second apart. */
-class CheckerTest {
-    private static final List<String> NODES = List.of("a", "b");
-    private static final Result LOST = new Result(Result.UNKNOWN, "killed");
-
-    private final List<Event<?>> events = new ArrayList<>();
-    private final Set<Feature> features = EnumSet.noneOf(Feature.class);
-    private long now;
-    private boolean healed;
-
-    private void add(String node, Fact fact) {
-        events.add(new Event<>(now, now + 500, node, fact));
-        now += 1_000;
-    }
-
-    private void heal() {
-        healed = true;
-        add("", new Incident.Healed());
-        NODES.forEach(node -> add(node, new Observation.View("", "a", Set.copyOf(NODES), Set.of())));
-    }
-
-    private Verdict verdict() {
-        if (!healed) {
-            heal();
-        }
-        return Checker.check(new History(NODES, events), features);
-    }
-
-    private List<Promise> violated() {
-        return verdict().violations().stream()
-                .map(Violation::promise)
-                .distinct()
-                .toList();
-    }
-
-    private void send(int version, Result result, String... confirmed) {
-        boolean reported = result.code() != Result.UNKNOWN;
-        add("a", new Operation.Sent(Feature.SEND, "f", version, result, reported, 1, 1, List.of(confirmed)));
-    }
-
-    private void receive(int version) {
-        add("b", new Observation.Read("f", Copy.of(version)));
-        add("b", new Observation.HookRan("f", "digest", version));
-    }
-
-    private void stop(String node, Cause cause) {
-        add(node, new Incident.Stopped(cause, ""));
-    }
-
+class CheckerTest extends ConstructedHistory {
     @Test
     void theManualListsExactlyThePromisesThatAreChecked() throws IOException {
         String page = Files.readString(Path.of("../overlay/docs/guides/delivery-guarantees.md"));
@@ -187,18 +134,13 @@ class CheckerTest {
         add(
                 "a",
                 new Operation.Deployed(
-                        "shop", version, member, List.of(member), false, Result.SUCCESS, List.of(member)));
-    }
-
-    private void activate(String member, int version) {
-        add(member, new Observation.HookRan("shop", "id" + version + "-in-full", version));
-        add(member, new Observation.Read("shop", Copy.of(version)));
+                        "shop", version, member, List.of(member), TOGETHER, false, Result.SUCCESS, List.of(member)));
     }
 
     private void status(String state, int version) {
         heal();
         Map<String, Observation.Target> members = Map.of("b", new Observation.Target(state, "id" + version, ""));
-        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members));
+        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members, false));
     }
 
     @Test
@@ -256,21 +198,6 @@ class CheckerTest {
         assertThat(violated()).containsExactly(Promise.I3);
     }
 
-    private void subscribe(long id, Start start) {
-        add("b", new Observation.Opened(id, "t", start));
-        add("b", new Observation.Notified(id, Signal.READY));
-    }
-
-    private void publish(int count, Ack ack, Integer... members) {
-        add(
-                "a",
-                new Operation.Published(Feature.TOPIC, "t", 7, count, ack, Result.SUCCESS, 1, count, List.of(members)));
-    }
-
-    private void deliver(long id, int number) {
-        add("b", new Observation.Delivered(id, "a#1/1", number, 7, number - 1));
-    }
-
     @Test
     void aDuplicateIsAViolation() {
         subscribe(1, Start.LATEST);
@@ -285,6 +212,7 @@ class CheckerTest {
     void aLostMessageNeedsAGap() {
         subscribe(1, Start.LATEST);
         publish(1, Ack.SENT);
+        fault(FaultKind.PARTITION, "b", 75);
         assertThat(violated()).containsExactly(Promise.T2);
 
         add("b", new Observation.Gap(1, "a#1/1", 1, 1, "RELEASED"));
@@ -295,7 +223,7 @@ class CheckerTest {
     void anInterruptionExcusesALostMessageOnlyIfItsNodeHasStoppedSince() {
         subscribe(1, Start.LATEST);
         publish(1, Ack.SENT);
-        now += 60_000;
+        fault(FaultKind.PARTITION, "b", 40);
         add("b", new Observation.Notified(1, Signal.INTERRUPTED));
         assertThat(violated()).containsExactly(Promise.T2);
 
@@ -305,19 +233,21 @@ class CheckerTest {
 
     @Test
     void aMemberMayWaitForAVersionOnlyIfTheCopiesOfItsPeersWereCorrupted() {
-        add("a", new Operation.Deployed("shop", 1, "", NODES, false, Result.SUCCESS, List.of("a")));
+        fault(FaultKind.PAUSE, "b", 5);
+        add("a", new Operation.Deployed("shop", 1, "", NODES, TOGETHER, false, Result.SUCCESS, List.of("a")));
         activate("a", 1);
         heal();
         Map<String, Observation.Target> members = Map.of(
                 "a", new Observation.Target("CURRENT", "id1", ""), "b", new Observation.Target("WAITING", "", ""));
-        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members));
+        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members, false));
         assertThat(violated()).containsExactly(Promise.D3);
 
         members = Map.of("a", members.get("a"), "b", new Observation.Target("FAILED", "", "cannot download it"));
-        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members));
+        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members, false));
         assertThat(violated()).containsExactly(Promise.D3);
 
         add("a", new Incident.Corrupted("received/shop.versions/1/files/data", "inode"));
+        add("a", new Observation.Rollout("shop", "generation", "SUCCEEDED", members, false));
         assertThat(violated()).isEmpty();
     }
 
@@ -326,7 +256,7 @@ class CheckerTest {
         deploy(1, "b");
         activate("b", 1);
         heal();
-        NODES.forEach(node -> add(node, new Observation.Rollout("shop", "", "not found", Map.of())));
+        NODES.forEach(node -> add(node, new Observation.Rollout("shop", "", "not found", Map.of(), false)));
 
         assertThat(violated()).containsExactly(Promise.D3);
     }
@@ -414,14 +344,14 @@ class CheckerTest {
     }
 
     @Test
-    void theLastDeploymentMustReachAllMembersEvenIfOneMissedTheLastSurvey() {
+    void theLastDeploymentMustReachAllMembersAndReportThemAsCurrent() {
         heal();
-        add("a", new Operation.Deployed("shop", 1, "all", NODES, false, Result.SUCCESS, List.of("a")));
+        add("a", new Operation.Deployed("shop", 1, "all", NODES, TOGETHER, false, Result.SUCCESS, List.of("a")));
         activate("a", 1);
         assertThat(violated()).contains(Promise.L1);
 
         activate("b", 1);
-        assertThat(violated()).doesNotContain(Promise.L1);
+        assertThat(violated()).containsExactly(Promise.D2, Promise.L1);
     }
 
     @Test

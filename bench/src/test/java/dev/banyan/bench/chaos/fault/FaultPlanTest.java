@@ -43,4 +43,16 @@ class FaultPlanTest {
             }
         }
     }
+
+    @Test
+    void aShortRunHasAPowerLossAndANetworkFaultAmongItsFirstFaults() {
+        for (int seed = 0; seed < 500; seed++) {
+            assertThat(FaultPlan.of(seed, 4, 0, Duration.ofSeconds(45), ALL).stream()
+                            .flatMap(sequence -> sequence.stream().limit(FaultPlan.essentialCount(sequence)))
+                            .map(PlannedFault::kind))
+                    .hasSizeLessThanOrEqualTo(4)
+                    .contains(FaultKind.POWER_LOSS)
+                    .anyMatch(FaultKind::isNetwork);
+        }
+    }
 }

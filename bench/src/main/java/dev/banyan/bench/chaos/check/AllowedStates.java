@@ -1,0 +1,152 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Observation.Rollout;
+import dev.banyan.bench.chaos.history.Observation.Target;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.chaos.history.Operation.Deployed;
+import dev.banyan.bench.chaos.history.Operation.RolledBack;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/** Lists the states in which a deployment may leave a member. Each state but {@code CURRENT} needs a cause in the history. */
+final class AllowedStates {
+    private final History history;
+    private final Outages outages;
+
+    AllowedStates(History history, Outages outages) {
+        this.history = history;
+        this.outages = outages;
+    }
+
+    /** Returns whether a successful deployment may end without a target being current. */
+    boolean mayMiss(Event<Deployed> deploy, String member) {
+        return outages.disturbed(deploy.node(), member, deploy.start(), deploy.end())
+                || hadFullDisk(member, deploy)
+                || history.corrupted(member, deploy.fact().name(), deploy.start(), deploy.end());
+    }
+
+    /**
+     * Returns whether a command may end with a member in a state, which the member may still leave on its own.
+     *
+     * @param version the version that the member reports
+     */
+    boolean afterCommand(Event<Rollout> report, String member, Target target, int version) {
+        boolean disturbed = outages.disturbed(report.node(), member, report.start(), report.end());
+        return atTheEnd(report, member, target, version)
+                || switch (target.state()) {
+                    case "OFFLINE", "WAITING" -> disturbed;
+                    case "BEHIND" -> disturbed || hadFullDisk(member, report);
+                    case "FAILED" ->
+                        hadFullDisk(member, report)
+                                || history.corrupted(member, report.fact().name(), report.start(), report.end())
+                                || (cannotDownload(target)
+                                        && (disturbed
+                                                || history.nodes().stream()
+                                                        .anyMatch(holder -> history.corrupted(
+                                                                holder,
+                                                                report.fact().name(),
+                                                                0,
+                                                                report.end()))))
+                                // A suspended node's hooks time out.
+                                || (!isBroken(version)
+                                        && outages.separated(member, member, report.start(), report.end()));
+                    default -> false;
+                };
+    }
+
+    /**
+     * Returns whether a member may stay in a state.
+     *
+     * @param version the version that the member runs
+     */
+    boolean atTheEnd(Event<Rollout> view, String member, Target target, int version) {
+        return switch (target.state()) {
+            case "CURRENT" -> !isBroken(version);
+            case "DRIFTED" ->
+                !isBroken(version) && history.corrupted(member, view.fact().name(), 0, view.end());
+            case "UNCHANGED" -> hasNothingToReturnTo(view, member);
+            case "WAITING" -> hasNoIntactHolder(view, member);
+            case "FAILED" ->
+                cannotDownload(target)
+                        ? hasNoIntactHolder(view, member)
+                        : isBroken(version) && hasNothingToReturnTo(view, member);
+            default -> false;
+        };
+    }
+
+    /** Returns whether the deployment may wait for an operator. */
+    boolean mayStayUnfinished(Event<Rollout> view) {
+        return switch (view.fact().state()) {
+            case "PAUSED" ->
+                history.last(Deployed.class, this::mayHaveLostDriver).isPresent();
+            case "FAILED" ->
+                view.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, view));
+            default -> false;
+        };
+    }
+
+    private boolean mayHaveLostDriver(Event<Deployed> deploy) {
+        return !deploy.fact().result().succeeded()
+                && history.last(Rollout.class, report -> report.fact().ofCommand() && report.start() == deploy.start())
+                        .isEmpty()
+                && (history.stopped(deploy.node(), deploy.start(), history.healedAt())
+                        || history.had(FaultKind.DISK_FULL, deploy.node(), deploy.start(), history.healedAt()));
+    }
+
+    private static boolean cannotDownload(Target target) {
+        return target.detail().startsWith("cannot download");
+    }
+
+    private boolean isBroken(int version) {
+        return history.last(
+                        Deployed.class,
+                        deploy -> deploy.fact().version() == version
+                                && deploy.fact().broken())
+                .isPresent();
+    }
+
+    private boolean hadFullDisk(String member, Event<?> during) {
+        return history.had(FaultKind.DISK_FULL, member, during.start(), during.end());
+    }
+
+    private boolean hasNothingToReturnTo(Event<Rollout> view, String member) {
+        return view.fact().state().equals("ROLLED_BACK") && !hasStableVersion(member, view);
+    }
+
+    /** A rollback never withdraws the only stable version of a selector, but a concurrent command can replace it. */
+    private boolean hasStableVersion(String member, Event<?> at) {
+        return history.last(
+                        Deployed.class,
+                        deploy -> deploy.end() <= at.end()
+                                && deploy.fact().result().succeeded()
+                                && deploy.fact().targets().contains(member)
+                                && history.last(Operation.class, other -> mayConflict(deploy, other))
+                                        .isEmpty())
+                .isPresent();
+    }
+
+    private boolean mayConflict(Event<Deployed> deploy, Event<Operation> other) {
+        return (other.fact() instanceof Deployed || other.fact() instanceof RolledBack)
+                && !other.node().equals(deploy.node())
+                && Stream.<Event<?>>of(deploy, other)
+                        .allMatch(command ->
+                                outages.separated(deploy.node(), other.node(), command.start(), command.end()));
+    }
+
+    /** Whether copies were corrupted, including those of all current members that were targets of the same deployments. */
+    private boolean hasNoIntactHolder(Event<Rollout> view, String member) {
+        Predicate<String> damaged = node -> history.corrupted(node, view.fact().name(), 0, view.end());
+        return history.nodes().stream().anyMatch(damaged)
+                && view.fact().members().entrySet().stream()
+                        .filter(peer -> peer.getValue().state().equals("CURRENT"))
+                        .map(Map.Entry::getKey)
+                        .filter(peer -> history.all(Deployed.class).stream()
+                                .map(deploy -> deploy.fact().targets())
+                                .allMatch(targets -> targets.contains(peer) == targets.contains(member)))
+                        .allMatch(damaged);
+    }
+}

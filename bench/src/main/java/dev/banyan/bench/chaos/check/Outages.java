@@ -1,0 +1,125 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Incident;
+import dev.banyan.bench.chaos.history.Operation.Revoked;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * The faults that can delay traffic, and so the only excuses for a late delivery, a gap or an offline member. Full disks,
+ * corruption and clock jumps are not among them. Times are milliseconds since the start of the run. Not thread-safe.
+ */
+final class Outages {
+    /** The time in which nodes must detect a fault or its end, and repair their tree. */
+    private static final long REPAIR_MILLIS = 15_000;
+
+    private record Span(long from, long to) {}
+
+    /**
+     * One fault.
+     *
+     * @param separates whether its nodes still reach each other, and are cut off only from the rest
+     * @param degrades whether they continue to relay, but slowly
+     */
+    private record Outage(Span span, List<String> nodes, boolean separates, boolean degrades) {
+        boolean affects(Set<String> ends) {
+            return ends.stream().anyMatch(nodes::contains) && !(separates && nodes.containsAll(ends));
+        }
+    }
+
+    private final List<Outage> outages = new ArrayList<>();
+    private final Map<Set<String>, List<Span>> disturbances = new HashMap<>();
+
+    Outages(History history) {
+        for (Event<Incident.Fault> fault : history.all(Incident.Fault.class)) {
+            List<String> nodes = fault.fact().nodes();
+            switch (fault.fact().kind()) {
+                case KILL, POWER_LOSS, RESTART_ALL, PAUSE -> add(fault, nodes, false, false);
+                case PARTITION, ONE_WAY -> add(fault, nodes, true, false);
+                case STARVE, PACKET_LOSS -> add(fault, nodes, false, true);
+                case CORRUPT, DISK_FULL, CLOCK_JUMP -> {}
+            }
+        }
+        history.all(Incident.Stopped.class).forEach(stop -> add(stop, List.of(stop.node()), false, false));
+        history.all(Incident.Upgraded.class).forEach(upgrade -> add(upgrade, List.of(upgrade.node()), false, false));
+        history.all(Revoked.class)
+                .forEach(revoke -> add(revoke, List.of(revoke.fact().name()), false, false));
+    }
+
+    private void add(Event<?> event, List<String> nodes, boolean separates, boolean degrades) {
+        outages.add(new Outage(new Span(event.start(), event.end()), nodes, separates, degrades));
+    }
+
+    /** Returns when two nodes have had an amount of undisturbed time since {@code from}. */
+    long deadline(String one, String other, long from, Duration allowance) {
+        long at = from;
+        long left = allowance.toMillis();
+        for (Span span : disturbances(one, other)) {
+            if (span.from() > at + left) {
+                break;
+            }
+            left -= Math.max(0, span.from() - at);
+            at = Math.max(at, span.to());
+        }
+        return at + left;
+    }
+
+    /** Returns whether a fault can have delayed traffic between two nodes in an interval, even if only at a relay. */
+    boolean disturbed(String one, String other, long from, long to) {
+        return disturbances(one, other).stream().anyMatch(span -> span.from() <= to && span.to() >= from);
+    }
+
+    /** Returns whether a fault stopped, slowed or separated the two nodes themselves in an interval. */
+    boolean separated(String one, String other, long from, long to) {
+        return separatedFor(Duration.ZERO, one, other, from, to);
+    }
+
+    /** As {@link #separated}, for a minimum time. Faults count as one if they leave no time for a repair. */
+    boolean separatedFor(Duration minimum, String one, String other, long from, long to) {
+        Set<String> ends = ends(one, other);
+        return merged(outages.stream().filter(outage -> outage.affects(ends)).map(outage -> withRepair(outage.span())))
+                .stream()
+                .anyMatch(span -> span.from() <= to
+                        && span.to() >= from
+                        && span.to() - span.from() - REPAIR_MILLIS >= minimum.toMillis());
+    }
+
+    /** The tree bypasses a relay that has failed, and changes again when it returns. It may keep a degraded one. */
+    private List<Span> disturbances(String one, String other) {
+        return disturbances.computeIfAbsent(
+                ends(one, other),
+                ends -> merged(outages.stream()
+                        .flatMap(outage -> outage.affects(ends) || outage.degrades()
+                                ? Stream.of(outage.span())
+                                : Stream.of(outage.span().from(), outage.span().to())
+                                        .map(at -> new Span(at, at)))
+                        .map(Outages::withRepair)));
+    }
+
+    private static Set<String> ends(String one, String other) {
+        return Set.copyOf(List.of(one, other));
+    }
+
+    private static Span withRepair(Span span) {
+        return new Span(span.from(), span.to() + REPAIR_MILLIS);
+    }
+
+    private static List<Span> merged(Stream<Span> spans) {
+        Deque<Span> merged = new ArrayDeque<>();
+        for (Span span : spans.sorted(Comparator.comparingLong(Span::from)).toList()) {
+            Span first = merged.isEmpty() || merged.getLast().to() < span.from() ? span : merged.removeLast();
+            merged.add(new Span(first.from(), Math.max(first.to(), span.to())));
+        }
+        return List.copyOf(merged);
+    }
+}

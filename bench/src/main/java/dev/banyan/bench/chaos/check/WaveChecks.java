@@ -1,0 +1,128 @@
+package dev.banyan.bench.chaos.check;
+
+import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.History;
+import dev.banyan.bench.chaos.history.Observation.Passed;
+import dev.banyan.bench.chaos.history.Observation.Switched;
+import dev.banyan.bench.chaos.history.Operation;
+import dev.banyan.bench.chaos.history.Operation.Deployed;
+import dev.banyan.bench.chaos.history.Operation.RolledBack;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Checks D4 by the order in which the members' hooks ran. */
+final class WaveChecks {
+    private final History history;
+    private final Findings findings;
+    private final Outages outages;
+    private final Map<Integer, Event<Deployed>> deployments = new HashMap<>();
+
+    /** By version, the members that have switched to it, and those that have passed its health gate. */
+    private final Map<Integer, Set<String>> switched = new HashMap<>();
+
+    private final Map<Integer, Set<String>> passed = new HashMap<>();
+    private final Set<String> inService = new HashSet<>();
+
+    /** The switches in progress that count towards a batch, by member. */
+    private final Map<String, Switched> active = new TreeMap<>();
+
+    WaveChecks(History history, Findings findings) {
+        this.history = history;
+        this.findings = findings;
+        outages = new Outages(history);
+        history.all(Deployed.class)
+                .forEach(deploy -> deployments.put(deploy.fact().version(), deploy));
+    }
+
+    void run() {
+        for (Event<?> event : history.events()) {
+            if (event.fact() instanceof Switched step) {
+                canariesFirst(event, step);
+                withinBatch(event, step);
+            } else if (event.fact() instanceof Passed step) {
+                healthy(event, step.version());
+            }
+        }
+    }
+
+    private void healthy(Event<?> event, int version) {
+        members(passed, version).add(event.node());
+        inService.add(event.node());
+        active.remove(event.node());
+        Event<Deployed> deploy = deployments.get(version);
+        if (deploy != null) {
+            findings.always(
+                    Promise.D4,
+                    !deploy.fact().broken(),
+                    () -> event.node() + " passed the health gate with the broken v" + version,
+                    deploy,
+                    event);
+        }
+    }
+
+    /** No fault excuses a member that joins the first wave, or a second wave before the canaries have passed. */
+    private void canariesFirst(Event<?> event, Switched step) {
+        Event<Deployed> deploy = deployments.get(step.version());
+        Set<String> members = members(switched, step.version());
+        if (deploy != null && members.add(event.node())) {
+            Operation.Waves waves = deploy.fact().waves();
+            int firstWave = waves.canaries() > 0 ? waves.canaries() : waves.batch();
+            findings.always(
+                    Promise.D4,
+                    members.size() <= firstWave
+                            || members(passed, step.version()).size() >= Math.max(1, waves.canaries()),
+                    () -> members + " switched to v" + step.version() + " before its first wave of " + firstWave
+                            + " had passed",
+                    deploy,
+                    event);
+        }
+    }
+
+    /** Each side of a partition has its own limit, and a member that is already out of service switches at once. */
+    private void withinBatch(Event<?> event, Switched step) {
+        active.remove(event.node());
+        Optional<Event<Operation>> cause = history.last(
+                Operation.class,
+                command -> command.start() <= event.end()
+                        && (command.fact() instanceof Deployed || command.fact() instanceof RolledBack));
+        if (!inService.remove(event.node()) || cause.isEmpty()) {
+            return;
+        }
+        active.put(event.node(), step);
+        Event<Operation> command = cause.get();
+        List<String> batch = active.keySet().stream()
+                .filter(member -> step.equals(active.get(member))
+                        && !outages.separated(command.node(), member, command.start(), event.end()))
+                .toList();
+        int limit = limit(command, step);
+        findings.always(
+                Promise.D4,
+                batch.size() <= limit,
+                () -> batch + " switched to v" + step.version() + " at once, although the limit is " + limit,
+                command,
+                event);
+    }
+
+    /** Outside its own rollout, a version is subject to the limit of whichever generation the member knows. */
+    private int limit(Event<Operation> command, Switched step) {
+        if (command.fact() instanceof Deployed deploy && deploy.version() == step.version()) {
+            return deploy.waves().batch();
+        }
+        return deployments.values().stream()
+                .filter(deploy ->
+                        deploy.start() <= command.start() && deploy.fact().version() >= step.version())
+                .mapToInt(deploy -> deploy.fact().waves().batch())
+                .max()
+                .orElse(0);
+    }
+
+    private static Set<String> members(Map<Integer, Set<String>> byVersion, int version) {
+        return byVersion.computeIfAbsent(version, key -> new TreeSet<>());
+    }
+}

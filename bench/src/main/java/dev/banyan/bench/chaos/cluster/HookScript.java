@@ -1,0 +1,44 @@
+package dev.banyan.bench.chaos.cluster;
+
+import dev.banyan.bench.live.Wire;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * The one program behind the nodes' hooks and health checks. The first line of the content decides its result: a version
+ * marked {@code broken} fails the hook, and one marked {@code unhealthy} fails the health check.
+ *
+ * @param stepLog receives the hook runs of all nodes, in their true order, as {@code NODE PROGRAM ROLLBACK LABEL}
+ */
+record HookScript(Path file, Path stepLog) {
+    private static final String TEXT = """
+            program=$1 node=$2 own_log=$3 step_log=$4 file=$BANYAN_PATH
+            [ ! -d "$file" ] || file=$file/VERSION
+            read -r label <"$file" || exit 0
+            [ "$program" != hook ] || echo "$BANYAN_NAME $BANYAN_DIGEST $label" >>"$own_log"
+            [ "$program" = health-check ] || echo "$node $program ${BANYAN_ROLLBACK:-false} $label" >>"$step_log"
+            case "$program $label" in hook*broken | health-check*unhealthy) exit 1 ;; esac
+            """;
+
+    void write() throws IOException {
+        Files.writeString(file, TEXT);
+    }
+
+    /** Returns the configuration lines of a node. Without {@code after-healthy}, a legacy build logs no steps. */
+    List<String> settings(Node node, boolean legacy) {
+        String steps = legacy ? "/dev/null" : stepLog.toString();
+        return (legacy ? Stream.of("hook", "health-check") : Stream.of("hook", "health-check", "after-healthy"))
+                .map(program -> "banyan.receive." + program + " = "
+                        + Wire.tree(List.of(
+                                "/bin/sh",
+                                file.toString(),
+                                program,
+                                node.name(),
+                                node.hookLog().toString(),
+                                steps)))
+                .toList();
+    }
+}
