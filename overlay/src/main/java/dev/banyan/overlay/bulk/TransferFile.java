@@ -405,17 +405,25 @@ final class TransferFile {
             for (int index = 0; index < header.chunkCount(); index++) {
                 // The others belong to an identical file at the target, which is kept.
                 if (checksums.has(index)) {
-                    store.read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
-                    if (!checksums.confirm(index, chunk)) {
-                        throw new StoreException(
-                                StoreException.Kind.COPY_DAMAGED,
-                                "the partial copy of " + store.target() + " was corrupted in the chunk at offset "
-                                        + header.chunkOffset(index) + "; check the disk, and send it again");
-                    }
+                    readBack(store, index, chunk.clear());
                 }
             }
         } finally {
             chunk.release();
+        }
+    }
+
+    private void readBack(IncomingFile store, int index, ByteBuf chunk) throws StoreException {
+        try {
+            store.read(header.chunkOffset(index), header.chunkLength(index), chunk);
+        } catch (StoreException e) {
+            throw new StoreException(StoreException.Kind.COPY_DAMAGED, String.valueOf(e.getMessage()), e);
+        }
+        if (!checksums.confirm(index, chunk)) {
+            throw new StoreException(
+                    StoreException.Kind.COPY_DAMAGED,
+                    "the partial copy of " + store.target() + " was corrupted in the chunk at offset "
+                            + header.chunkOffset(index) + "; check the disk, and send it again");
         }
     }
 

@@ -20,7 +20,7 @@ public final class StoreException extends IOException {
         DISK_FULL,
         /** The file being sent is not what it was when the transfer began. */
         SOURCE_CHANGED,
-        /** A chunk of a partial copy has changed on the disk since it was verified. */
+        /** A chunk of a partial copy has changed or become unreadable since it was verified. */
         COPY_DAMAGED,
         /** The same transfer is being received into the same directory by somebody else. */
         IN_USE,
