@@ -8,10 +8,10 @@ import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.deploy.core.Intent;
-import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Lineage;
 import dev.banyan.overlay.deploy.core.Sharing;
 import dev.banyan.overlay.durable.AtomicFile;
@@ -39,7 +39,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,12 +83,13 @@ final class DeployedName {
         return DeploymentFile.read(versions.layout());
     }
 
-    /** The state of a member without a readable {@link #state}, as far as the link and the ledgers, by environment, show it. */
-    Follower.Stored inferredState(SortedMap<String, Ledger> ledgers) throws IOException {
+    /** The state of a member without a readable {@link #state}, as far as the link and the ledgers show it. */
+    Follower.Stored inferredState(String self, Environments followed) throws IOException {
         Optional<StoredVersion> current =
                 DeploymentFile.isUnreadable(versions.layout()) ? versions.current() : Optional.empty();
         return current.map(version -> Follower.Stored.inferred(
-                        ledgers,
+                        self,
+                        followed,
                         content -> idOf(content).equals(version.metadata().id())))
                 .orElse(Follower.Stored.NONE);
     }

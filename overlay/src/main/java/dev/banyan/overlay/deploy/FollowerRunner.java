@@ -61,7 +61,8 @@ final class FollowerRunner implements Follower.Actions {
     private long wakeNanos = TreeProtocol.NEVER;
     private volatile Published published;
 
-    FollowerRunner(DeployContext context, RootRequests root, String name, DeployedName versions) throws IOException {
+    FollowerRunner(DeployContext context, RootRequests root, String name, DeployedName versions, Environments followed)
+            throws IOException {
         this.context = context;
         this.root = root;
         this.name = name;
@@ -73,9 +74,7 @@ final class FollowerRunner implements Follower.Actions {
                         + " too; remove that deployment, or use another receive directory");
         this.stored = file.filter(own -> own.group().equals(group))
                 .orElseGet(() -> DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
-        Follower.Stored state = file.isPresent()
-                ? stored.state()
-                : versions.inferredState(context.records().followed(group, name));
+        Follower.Stored state = file.isPresent() ? stored.state() : versions.inferredState(context.self(), followed);
         this.follower = new Follower(now(), context.self(), context.settings().programs(), state, this);
         this.programs =
                 new MemberPrograms(context, versions, () -> follower.stored().environment());

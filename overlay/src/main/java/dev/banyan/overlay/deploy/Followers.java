@@ -106,7 +106,7 @@ final class Followers {
                 if (runner != null) {
                     runner.update(Environments.NONE);
                 }
-                runner = new FollowerRunner(context, root, name, versions);
+                runner = new FollowerRunner(context, root, name, versions, followed(name));
             }
             runner.update(followed(name));
             if (runner.isFinished()) {

@@ -67,6 +67,17 @@ public record RecordFiles(Path directory) {
                 .collect(Collectors.toSet());
     }
 
+    /** Renames a damaged file so that it is no longer loaded. A failure is only logged. */
+    static void setAside(Path file) {
+        Path aside = file.resolveSibling(file.getFileName() + ".damaged");
+        try {
+            AtomicFile.at(aside).moveFrom(file);
+            LOG.warn("no peer has replaced the damaged record {}; it is now {}", file, aside);
+        } catch (IOException e) {
+            LOG.warn("cannot rename the damaged record {}: {}; delete it manually", file, e.toString());
+        }
+    }
+
     /** Reads one file, or throws {@link IllegalArgumentException} if it is not a record. */
     public static DurableRecord read(Path file) throws IOException {
         try (InputStream in = Files.newInputStream(file)) {

@@ -138,8 +138,16 @@ public final class RecordService implements SideChannel {
         if (damaged.isEmpty()) {
             restored.complete(true);
         } else {
-            var unused = restored.completeOnTimeout(false, RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS);
+            CompletableFuture.delayedExecutor(RESTORE_TIME.toMillis(), TimeUnit.MILLISECONDS, thread)
+                    .execute(this::abandonDamaged);
         }
+    }
+
+    /** Otherwise, every later start would wait for them again. */
+    private void abandonDamaged() {
+        damaged.forEach(RecordFiles::setAside);
+        damaged.clear();
+        restored.complete(false);
     }
 
     /**

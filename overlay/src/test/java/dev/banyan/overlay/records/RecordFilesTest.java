@@ -7,6 +7,7 @@ import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordId;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
@@ -55,5 +56,16 @@ class RecordFilesTest {
                 + Base64.getEncoder().encodeToString(fields);
 
         assertThat(RecordCodec.fromText(text)).isEqualTo(record);
+    }
+
+    @Test
+    void aRecordThatWasSetAsideIsNoLongerAwaited(@TempDir Path state) throws IOException {
+        RecordFiles files = RecordFiles.in(state);
+        Path file = Files.write(files.write(signed(60)), new byte[100]);
+        assertThat(files.damaged(files.load())).containsExactly(file);
+
+        RecordFiles.setAside(file);
+
+        assertThat(files.damaged(files.load())).isEmpty();
     }
 }

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -92,16 +91,22 @@ public final class Follower {
          * Replaces a state that was lost. The last deployment of the running version counts as an interrupted activation, so
          * that an abort or a rollback still applies to the member after the selector has changed.
          *
-         * @param ledgers by environment
+         * @return {@link #NONE} if no deployment applies to the member any more, so that no hook runs
          */
-        public static Stored inferred(SortedMap<String, Ledger> ledgers, Predicate<Content> isRunning) {
+        public static Stored inferred(String self, Environments followed, Predicate<Content> isRunning) {
             List<Stored> candidates = new ArrayList<>();
-            ledgers.forEach((environment, ledger) -> ledger.generations().stream()
-                    .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY
-                            && isRunning.test(one.intent().desired()))
-                    .findFirst()
-                    .ifPresent(one -> candidates.add(new Stored(
-                            Optional.of(Installed.interrupted(one)), Lineage.NONE, environment, List.of()))));
+            followed.ledgers().forEach((environment, ledger) -> {
+                Optional<Installed> last = ledger.generations().stream()
+                        .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY
+                                && isRunning.test(one.intent().desired())
+                                && followed.matches().test(one.intent().selector()))
+                        .findFirst()
+                        .map(Installed::interrupted);
+                if (last.isPresent()
+                        && Goal.of(ledger, self, last, followed.matches()).isPresent()) {
+                    candidates.add(new Stored(last, Lineage.NONE, environment, List.of()));
+                }
+            });
             return candidates.size() == 1 ? candidates.get(0) : NONE;
         }
     }

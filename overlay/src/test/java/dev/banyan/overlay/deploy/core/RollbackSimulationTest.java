@@ -237,12 +237,25 @@ class RollbackSimulationTest extends FleetScenario {
         await(Progress.Phase.ABORTED);
         deploy("good3", "zone=b");
 
-        first.stored = Follower.Stored.inferred(
-                new TreeMap<>(Map.of("", fleet.ledger())),
-                first.installed.orElseThrow().content()::equals);
+        first.stored = inferredState(first);
         fleet.start(first);
 
         awaitServing(first, "good1");
         assertThat(running()).containsExactly("good1", "good3", "good3");
+    }
+
+    @Test
+    void aDroppedMemberThatHasLostItsStateActivatesNothing() {
+        deploy("good1", LIVE);
+        deploy("good2", "zone=b");
+
+        assertThat(inferredState(first)).isEqualTo(Follower.Stored.NONE);
+    }
+
+    private Follower.Stored inferredState(SimulatedMember server) {
+        Environments followed = new Environments(
+                new TreeMap<>(Map.of("", fleet.ledger())), selector -> Machine.selects(selector, server.labels));
+        return Follower.Stored.inferred(
+                server.name, followed, server.installed.orElseThrow().content()::equals);
     }
 }
