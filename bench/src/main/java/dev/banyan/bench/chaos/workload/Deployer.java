@@ -22,6 +22,7 @@ final class Deployer implements Workload {
 
     private static final Content SHOP = new Content(NAME, Content.PATCHED_BYTES / 3, true);
     private static final int SAME_SELECTOR_ONE_IN = 3;
+    private static final List<Integer> BATCH_PERCENTS = List.of(50, 50, 100);
 
     /** With the default times, a run would have room for few rollouts. */
     private static final List<String> HEALTH_GATE = List.of("--min-healthy", "1s", "--health-timeout", "2s");
@@ -71,16 +72,19 @@ final class Deployer implements Workload {
             if (clients.faults().ended()) {
                 skipTo(false);
             }
-            deploy(deployer.get(), selectors.get(selector % selectors.size()));
+            deploy(
+                    deployer.get(),
+                    selectors.get(selector % selectors.size()),
+                    clients.random().nextInt(2),
+                    clients.oneOf(BATCH_PERCENTS));
         }
     }
 
-    private void deploy(Node deployer, String selector) throws IOException {
+    private void deploy(Node deployer, String selector, int canaries, int percent) throws IOException {
         Path path = sources.add(SHOP.write(sources.directory(), ++version));
         List<String> targets = clients.cluster().selectedBy(selector);
-        int percent = clients.oneOf(List.of(50, 50, 100));
-        Operation.Waves waves =
-                new Operation.Waves(clients.random().nextInt(2), Math.max(1, targets.size() * percent / 100));
+
+        Operation.Waves waves = new Operation.Waves(canaries, Math.max(1, targets.size() * percent / 100));
         List<String> words = new ArrayList<>(List.of("deploy", path.toString(), "--name", NAME, "--where", selector));
         words.addAll(List.of("--batch", percent + "%", "--supersede", "--json"));
         words.addAll(HEALTH_GATE);
@@ -175,7 +179,7 @@ final class Deployer implements Workload {
     public void finish() throws IOException {
         for (boolean broken : List.of(false, true)) {
             skipTo(broken);
-            deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL);
+            deploy(clients.oneOf(clients.cluster().writers()), Cluster.ALL, broken ? 0 : 1, BATCH_PERCENTS.get(0));
         }
     }
 
