@@ -1,5 +1,7 @@
 package dev.banyan.overlay.release.store;
 
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.StoreException;
@@ -38,7 +40,12 @@ public final class Versions {
     private static final List<Object> LOCKS =
             Stream.generate(Object::new).limit(64).toList();
 
-    private static final String MANIFEST = "table";
+    /** The unreadable versions that have been logged. Every operation on a name lists its versions several times. */
+private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
+
+private static final int REPORTED_MAX = 1024;
+
+private static final String MANIFEST = "table";
     private static final String ABOUT = "about";
     private static final String REMOVED = ".removed";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
@@ -95,7 +102,7 @@ public final class Versions {
                 versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(metadata), lastUse));
             } catch (IOException e) {
                 // Another thread may have pruned it since the listing.
-                if (Files.exists(path)) {
+                if (Files.exists(path) && isFirstReport(path)) {
                     LOG.warn("ignoring a version of {}: cannot read {}: {}", target, path.resolve(ABOUT), e.toString());
                 }
             }
@@ -104,7 +111,11 @@ public final class Versions {
         return versions;
     }
 
-    /** The directories of the versions that {@link #all} omits because their metadata is damaged. */
+    private static boolean isFirstReport(Path version) {
+if (REPORTED.size() >= REPORTED_MAX) { REPORTED.clear(); }
+return REPORTED.add(version); }
+
+/** The directories of the versions that {@link #all} omits because their metadata is damaged. */
     private List<Path> damaged() throws IOException {
         List<Path> damaged = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {
