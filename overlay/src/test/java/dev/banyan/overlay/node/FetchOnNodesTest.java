@@ -201,6 +201,7 @@ class FetchOnNodesTest {
     }
 
     @Test
+    @Tag("extended")
     void aFetchThatFailedGoesOnWhereItWas() throws Exception {
         byte[] content = content(8_000_000);
         AtomicInteger parts = new AtomicInteger();

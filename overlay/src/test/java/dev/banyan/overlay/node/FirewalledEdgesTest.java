@@ -44,6 +44,7 @@ class FirewalledEdgesTest {
     }
 
     @Test
+    @Tag("extended")
     void allGetFilesAndATopicFromOneOfTheEdgesAlsoWhenTheRootIsKilled() throws IOException {
         assumeTrue(network.create(), "this user can create network namespaces and firewall rules");
         Path first = randomFile("first");

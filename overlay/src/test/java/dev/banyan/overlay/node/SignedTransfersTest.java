@@ -251,6 +251,7 @@ class SignedTransfersTest {
     }
 
     @Test
+    @Tag("extended")
     void everyKindOfTransferVerifiesAlsoAtAMemberThatJoinsLater() throws Exception {
         Group build = party.at("build");
         Path piped = nodes.file("piped", 700_000);

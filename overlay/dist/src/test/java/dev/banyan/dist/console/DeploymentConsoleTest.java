@@ -189,6 +189,7 @@ class DeploymentConsoleTest {
     }
 
     @Test
+    @Tag("extended")
     void theConsoleShowsEnvironmentsAndUnhealthyMembersAndActsOnOneEnvironment() throws IOException {
         assumeTrue(Browser.isInstalled(), "needs chromium and chromium-driver");
         try (DeployFleet fleet = new DeployFleet(directory, 3, "before-switch")) {

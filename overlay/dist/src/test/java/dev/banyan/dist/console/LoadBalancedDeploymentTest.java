@@ -190,6 +190,7 @@ class LoadBalancedDeploymentTest {
     }
 
     @Test
+    @Tag("extended")
     void wavesLoseNoRequestButActivatingAllTogetherDoes() throws Exception {
         assumeTrue(isInstalled("nginx") && isInstalled("curl"), "needs nginx and curl");
         try (DeployFleet fleet = new DeployFleet(directory, MEMBERS)) {

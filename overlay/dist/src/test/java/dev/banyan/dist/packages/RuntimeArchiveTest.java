@@ -63,6 +63,7 @@ class RuntimeArchiveTest {
     }
 
     @Test
+    @Tag("extended")
     void nodesFindEachOtherByNameAndProveWhoTheyAre() throws Exception {
         run("sh", "-ec", CERTIFICATES);
         Path first = start("node-1", "[]");

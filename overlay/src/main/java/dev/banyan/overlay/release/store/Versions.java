@@ -1,7 +1,5 @@
 package dev.banyan.overlay.release.store;
 
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.Set;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.StoreException;
@@ -25,6 +23,8 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -41,11 +41,11 @@ public final class Versions {
             Stream.generate(Object::new).limit(64).toList();
 
     /** The unreadable versions that have been logged. Every operation on a name lists its versions several times. */
-private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
+    private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
 
-private static final int REPORTED_MAX = 1024;
+    private static final int REPORTED_MAX = 1024;
 
-private static final String MANIFEST = "table";
+    private static final String MANIFEST = "table";
     private static final String ABOUT = "about";
     private static final String REMOVED = ".removed";
     private static final Pattern NUMBER = Pattern.compile("[1-9][0-9]{0,8}");
@@ -112,10 +112,13 @@ private static final String MANIFEST = "table";
     }
 
     private static boolean isFirstReport(Path version) {
-if (REPORTED.size() >= REPORTED_MAX) { REPORTED.clear(); }
-return REPORTED.add(version); }
+        if (REPORTED.size() >= REPORTED_MAX) {
+            REPORTED.clear();
+        }
+        return REPORTED.add(version);
+    }
 
-/** The directories of the versions that {@link #all} omits because their metadata is damaged. */
+    /** The directories of the versions that {@link #all} omits because their metadata is damaged. */
     private List<Path> damaged() throws IOException {
         List<Path> damaged = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {

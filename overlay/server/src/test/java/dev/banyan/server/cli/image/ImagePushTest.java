@@ -224,6 +224,7 @@ class ImagePushTest {
     }
 
     @Test
+    @Tag("extended")
     void aRestartDuringARepairDoesNotSendTheTagBack() throws Exception {
         String first = digest(push("ci", "repaired", "1", "--where", "role=web"));
         String second = digest(push("ci", "repaired", "2", "--where", "role=web"));
