@@ -35,7 +35,6 @@ class SimulateCommandTest {
     }
 
     @Test
-    @Tag("smoke")
     void printsExactlyItsFigures() throws Exception {
         JsonNode json = new ObjectMapper().readTree(run(SMALL).out());
         assertThat(json.fieldNames())
@@ -432,7 +431,6 @@ class SimulateCommandTest {
         "--sweep, 9..8, is not a range such as 8..2048",
         "--protocol, magic, expected one of"
     })
-    @Tag("smoke")
     void aWrongValueIsWrongUsageAndSaysWhatWouldBeRight(String option, String value, String says) {
         assertWrongUsage(says, option, value);
     }

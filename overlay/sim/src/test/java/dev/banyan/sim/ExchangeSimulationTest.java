@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /**
  * Exchanges of places, where they are frequent: at a fan-out of 2 hardly a node has a slot to spare.
  */
+@Tag("long")
 class ExchangeSimulationTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int MEMBERS = 40;
@@ -60,7 +61,6 @@ class ExchangeSimulationTest {
     /** By turns the one that has given up its place dies, its old parent, its new one, or the one that wants the place. */
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("long")
     void oneTreeSpansTheLivingWhenAnybodyDiesAmidAnExchange(long seed) {
         SimGroup group = joining(seed);
         Simulation simulation = group.simulation();

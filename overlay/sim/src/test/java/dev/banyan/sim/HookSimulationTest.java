@@ -12,10 +12,12 @@ import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Whether the source hears how the hooks of all members end. */
+@Tag("long")
 class HookSimulationTest {
     private static final long SECOND = 1_000_000_000L;
     private static final int CHUNK = 64 * 1024;

@@ -8,10 +8,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The place in the tree of members that nobody can connect to. */
+@Tag("long")
 class OutboundTreeSimulationTest {
     static LongStream seeds() {
         return SimGroups.seeds(4);

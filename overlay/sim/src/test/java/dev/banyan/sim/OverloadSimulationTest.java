@@ -43,7 +43,6 @@ class OverloadSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("smoke")
     void starvedMembersFormATreeAndKeepIt(long seed) {
         SimGroupSettings settings = SimGroups.settings(4);
         SimGroup group = new SimGroup(

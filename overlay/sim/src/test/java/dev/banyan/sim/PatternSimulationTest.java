@@ -24,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Wildcard subscriptions in simulated groups. */
+@Tag("long")
 class PatternSimulationTest {
     private static final int MEMBERS = 12;
     private static final List<String> TOPICS = List.of("prices.eur", "prices.usd", "prices.eur.spot", "news");
@@ -189,7 +190,6 @@ class PatternSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("long")
     void everySubscriberGetsAllOrAGapAndEveryPublisherTrueReceiptsWhateverHappens(long seed) {
         SplittableRandom random = new SplittableRandom(seed);
         SimGroup group = SimGroups.withLittleMemory(seed, 1 + random.nextInt(4), seed % 5 == 0);

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Files for some of the members, who sit anywhere in the tree. */
+@Tag("long")
 class TakersSimulationTest {
     private static final int MEMBERS = 17;
     private static final int CHUNK = 16 * 1024;
@@ -94,7 +95,6 @@ class TakersSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    @Tag("long")
     void theyGetItWhoeverDiesOnTheWay(long seed) {
         SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 1 + (int) (seed % 4)), MEMBERS, UPLINK);
         Simulation simulation = group.simulation();

@@ -57,7 +57,6 @@ class PreviousVersionTest extends TransferNodes {
     }
 
     @Test
-    @Tag("smoke")
     void whatWasInsertedIsFetchedAndNothingBehindIt() throws Exception {
         TransferNode member = nodeThatHas("member", replaced(100, 10, 0));
         member.receive(source.send(original, CHUNK_BYTES), source);

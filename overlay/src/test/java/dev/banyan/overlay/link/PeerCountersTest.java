@@ -12,10 +12,12 @@ import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.FrameTypes;
 import dev.banyan.overlay.link.frame.LinkKind;
 import io.netty.buffer.Unpooled;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 @ExtendWith(LeakWatch.class)
+@Tag("long")
 class PeerCountersTest {
     private static final LinkKind TREE = new LinkKind.Tree(17);
     private static final LinkKind BULK = new LinkKind.Bulk("t1");

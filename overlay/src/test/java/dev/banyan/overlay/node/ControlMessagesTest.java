@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import scala.util.Try;
 
 /** What comes to a node over the control channel, as its ActorSystem reads it. */
+@Tag("long")
 class ControlMessagesTest {
     private static final NodeId PEER = new NodeId("peer", 1, "127.0.0.1:4000");
     private static final NodeId SELF = new NodeId("self", 1, "127.0.0.1:4001");
@@ -205,7 +206,6 @@ class ControlMessagesTest {
 
     /** Artery drops what cannot be read; an error that is no exception would end the ActorSystem. */
     @Test
-    @Tag("long")
     void damagedMailIsReadOrRefused() {
         List<Object> mail = mail();
         int[] refused = new int[mail.size()];

@@ -11,9 +11,11 @@ import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
+@Tag("long")
 class DirectMemoryTest {
     private static final long MIB = 1L << 20;
     private static final Config DEFAULTS = ConfigFactory.load();

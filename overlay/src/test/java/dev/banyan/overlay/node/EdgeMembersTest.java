@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The member list of a group of real core and edge nodes. */
+@Tag("long")
 class EdgeMembersTest {
     private final List<Overlay> started = new ArrayList<>();
     private final Overlay core = start(Nodes.settings("core"));
@@ -37,7 +38,6 @@ class EdgeMembersTest {
     }
 
     @Test
-    @Tag("long")
     void anEdgeNodeThatRestartsAtAnotherAddressReplacesItsEntry() {
         Group observer = join(core);
         Overlay before = edge("web");
@@ -51,7 +51,6 @@ class EdgeMembersTest {
     }
 
     @Test
-    @Tag("long")
     void theYoungerOfTwoEdgeNodesWithOneNameStops() {
         Group observer = join(core);
         Overlay original = edge("web");

@@ -15,10 +15,12 @@ import dev.banyan.tree.config.Section;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A node and the application that embeds it keep out of each other's way. */
+@Tag("long")
 class EmbeddedIsolationTest {
     private static final String GOSSIP = "pekko.cluster.gossip-interval";
     private static final String EXIT = "pekko.jvm-exit-on-fatal-error";

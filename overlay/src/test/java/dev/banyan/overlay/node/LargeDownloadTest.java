@@ -152,7 +152,6 @@ class LargeDownloadTest {
     }
 
     @Test
-    @Tag("smoke")
     void aReadFromAnOffsetCrossesSegments() throws IOException {
         server.file("/offset", large, TAG);
         int offset = 12 * SEGMENT - 5;

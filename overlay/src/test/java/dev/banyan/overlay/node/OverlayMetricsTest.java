@@ -19,10 +19,12 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an embedded node tells Micrometer, as Prometheus reads it from there. */
+@Tag("long")
 class OverlayMetricsTest {
     @TempDir
     Path directory;

@@ -67,7 +67,6 @@ class RehearsalNodesTest {
     }
 
     @Test
-    @Tag("smoke")
     void membersSayWhatTheyLackOfAFileAndStayAsTheyAre() throws Exception {
         Nodes.Party party = nodes.party("file").receiveEverywhere();
         Path file = nodes.file("app.bin", 3_000_000);

@@ -185,7 +185,6 @@ class StreamedSendTest {
     }
 
     @Test
-    @Tag("smoke")
     void goesToThoseThatAreNamedAndWithinTheLimit() throws Exception {
         Nodes.Party party = nodes.party("some", "a", "b", "c").receiveEverywhere();
         Producer producer = new Producer(

@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The trace of a transfer over real nodes, a chain below "a". The application's own part in it is "release". */
+@Tag("long")
 class TransferTraceTest {
     private static final InMemorySpanExporter SPANS = InMemorySpanExporter.create();
     private static final OpenTelemetrySdk SDK = OpenTelemetrySdk.builder()
@@ -83,7 +84,6 @@ class TransferTraceTest {
     }
 
     @Test
-    @Tag("long")
     void isOneForAllMembersAndGoesOnFromEachToThoseItTells() throws Exception {
         Nodes.Party party = nodes.party("all").receiveEverywhere();
         List<String> chain = party.chain();

@@ -35,10 +35,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Function;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every decoder of signed or enrolment data either returns a value or throws {@link IllegalArgumentException}. */
+@Tag("long")
 class IdentityDecodersFuzzTest {
     private static final int SEEDS = Cases.count("banyan.fuzz", 2000);
 

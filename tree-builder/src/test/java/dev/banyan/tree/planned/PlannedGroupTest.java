@@ -10,9 +10,11 @@ import dev.banyan.tree.protocol.TreeEvent;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Groups of members that tell, measure and are placed. */
+@Tag("long")
 class PlannedGroupTest {
     private static PlannedWorld settled(long seed, int members, int slots) {
         PlannedWorld world = new PlannedWorld(seed, members + 8, Samples.DEFAULTS);

@@ -7,10 +7,12 @@ import static org.awaitility.Awaitility.await;
 import dev.banyan.bench.live.Part;
 import dev.banyan.bench.live.Wire;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class SocketChainTest {
     private static final long ENOUGH_BYTES = 1 << 20;
 

@@ -36,7 +36,6 @@ class ShellCompletionTest {
             """;
 
     @Test
-    @Tag("smoke")
     void everyOptionAndParameterOffersItsOwnCandidates(@TempDir Path directory) throws Exception {
         RecordedConsole recorded = RecordedConsole.piped();
         CommandLine banyan = Main.commandLine(recorded.console(), new Main());

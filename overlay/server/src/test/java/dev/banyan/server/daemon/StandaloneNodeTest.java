@@ -22,6 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class StandaloneNodeTest {
     @Test
     void startsAlthoughBindingTheAdminPortTakesLongerThanARequestMay(@TempDir Path directory) {
@@ -35,7 +36,6 @@ class StandaloneNodeTest {
     }
 
     @Test
-    @Tag("long")
     void rebuildsItsControlPlaneAlthoughItCannotWriteItsState(@TempDir Path directory) throws IOException {
         try (Nodes nodes = new Nodes(directory)) {
             nodes.start("a", settings -> settings);

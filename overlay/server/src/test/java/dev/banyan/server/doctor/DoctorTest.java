@@ -105,7 +105,6 @@ class DoctorTest {
     }
 
     @Test
-    @Tag("smoke")
     void saysNothingOfANodeThatCanJoinItsCluster() {
         assertThat(examine(joining())).isEmpty();
     }
@@ -139,7 +138,6 @@ class DoctorTest {
     }
 
     @Test
-    @Tag("smoke")
     void namesAWrongSetting() {
         onlyProblem(settings().with("banyan.link.threads", 0), "configuration").contains("banyan.link.threads", "0");
     }

@@ -16,9 +16,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class MirrorCheckTest {
     private static final List<MirrorProbe> UNUSED = List.of(new MirrorProbe("docker.io", Optional.empty(), true));
 

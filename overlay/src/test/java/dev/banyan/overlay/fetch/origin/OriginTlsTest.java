@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A server on loopback with a certificate of a private CA. */
+@Tag("long")
 class OriginTlsTest {
     private static X509Bundle authority;
     private static HttpsServer server;
@@ -125,7 +126,6 @@ class OriginTlsTest {
     }
 
     @Test
-    @Tag("long")
     void theCertificatesOfOneServerApplyToNoOtherAndCountAsCredentials() throws Exception {
         X509Bundle own = new CertificateBuilder()
                 .ecp256()

@@ -126,7 +126,6 @@ class ParallelDownloadTest {
     }
 
     @Test
-    @Tag("smoke")
     void requestsEachByteOnceOverConcurrentConnections() throws IOException {
         CountDownLatch concurrent = new CountDownLatch(4);
         serve(exchange -> {

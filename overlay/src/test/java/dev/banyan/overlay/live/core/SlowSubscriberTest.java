@@ -7,12 +7,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a subscription that takes nothing does to a stream of its node, and what it is told when it reads again. */
+@Tag("long")
 class SlowSubscriberTest extends OneNode {
     private static final StreamId OWN = new StreamId(TOPIC, ME, 1);
     private static final long TAKEN = 1000;

@@ -17,12 +17,14 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What is wrong in a file or on the command line is said in one line that tells where, what, and what is allowed. */
+@Tag("long")
 class NodeConfigTest {
     private static final String CITY = "banyan.emulation.places.a = Oslo";
 

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Releases and rollbacks on one member's disk. All files have one fixed time, and every step uses a fresh receiver, as after a restart. */
+@Tag("long")
 class ActivationsTest {
     private static final FileTime FIXED = FileTime.fromMillis(315_532_800_000L);
 
@@ -105,7 +106,6 @@ class ActivationsTest {
     }
 
     @Test
-    @Tag("long")
     void theContentIdDoesNotDependOnTheOrderOfChunks() throws IOException {
         Passage passage = Passage.of(SampleTree.make(temp.resolve("large"), 60, 1));
         List<String> ids = new ArrayList<>();

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Directories from their files to those of a receiver. More names with {@code -Dbanyan.tree.names=20000}. */
+@Tag("long")
 class DirectoryPassageTest {
     private static final int NAMES = Integer.getInteger("banyan.tree.names", 300);
 
@@ -29,7 +30,6 @@ class DirectoryPassageTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
-    @Tag("long")
     void whatArrivesIsWhatWasSentWhateverTheOrderOfTheChunks(long seed) throws IOException {
         Path original = SampleTree.make(temp.resolve("app"), NAMES, seed);
         Path in = Files.createDirectory(temp.resolve("in"));

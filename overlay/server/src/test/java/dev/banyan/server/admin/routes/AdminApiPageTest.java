@@ -20,11 +20,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The table of requests in the admin API reference agrees with the routes and with {@link AdminPaths}. */
+@Tag("long")
 class AdminApiPageTest {
     private static final Pattern ROW =
             Pattern.compile("(?m)^\\| `(GET|POST) (/[^`]*)` \\| (none|read|topic|admin) \\|");

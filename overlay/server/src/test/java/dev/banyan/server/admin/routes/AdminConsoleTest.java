@@ -18,12 +18,14 @@ import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The console's page, and who gets what by its cookie. */
+@Tag("long")
 class AdminConsoleTest {
     private static final String READ_TOKEN = "0123456789abcdef0123456789abcdef";
     private static AdminNode node;

@@ -28,10 +28,12 @@ import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.util.ByteString;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The admin API logs errors and warnings only for failures that need an operator. */
+@Tag("long")
 class AdminLogTest {
     private static AdminNode node;
     private static AdminNode terminated;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class AdminPathsTest {
     private static AdminNode node;
 
@@ -145,7 +146,6 @@ class AdminPathsTest {
     }
 
     @Test
-    @Tag("long")
     void tells100EntriesOfTheJournalUnlessAskedForMoreOrLess() throws Exception {
         assertReport(node.get("/v1/journal"), Map.of("entries", List.of(FakeBackend.ENTRY)));
         node.get("/v1/journal?limit=1");

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class QuestionRoutesTest {
     private static final AdminSettings SETTINGS = new AdminSettings("127.0.0.1", 0, 1024, Duration.ofSeconds(10), 1);
 
@@ -65,7 +66,6 @@ class QuestionRoutesTest {
     }
 
     @Test
-    @Tag("long")
     void aResponderThatHasSkippedManyQueriesReceivesNewOnes() throws Exception {
         AdminSettings settings = new AdminSettings(
                 "127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(10), AdminNode.STREAM_LIMIT);

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** What commands say when a node cannot be asked. */
+@Tag("long")
 class AdminConnectionTest extends AdminCommandTest {
     private static final String EMPTY = "{\"transfers\":[]}";
 
@@ -45,7 +46,6 @@ class AdminConnectionTest extends AdminCommandTest {
     }
 
     @Test
-    @Tag("long")
     void aBusyNodeHasAsMuchTimeToOpenAWebSocketAsForAnyResponse() {
         admin.respondsAfter(Duration.ofSeconds(4));
 

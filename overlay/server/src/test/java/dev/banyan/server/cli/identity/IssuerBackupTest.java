@@ -69,7 +69,6 @@ class IssuerBackupTest {
     }
 
     @Test
-    @Tag("smoke")
     void restoresALostMachineFromAPrivateFile() throws IOException {
         String config = Files.readString(cluster.config("issuer"));
         List<TokenEntry> tokens = IssuerDirectory.in(state("issuer")).tokens();
@@ -207,7 +206,6 @@ class IssuerBackupTest {
     }
 
     @Test
-    @Tag("smoke")
     void readsFormat1() throws IOException {
         try (InputStream stored = getClass().getResourceAsStream("/issuer-backup-1.txt")) {
             Files.write(backup, stored.readAllBytes());

@@ -11,12 +11,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Root runs commands in the directory of another user. */
 @EnabledIfSystemProperty(named = "user.name", matches = "root", disabledReason = "needs root")
+@Tag("long")
 class RootUserTest {
     private static final int USER = 65534;
 

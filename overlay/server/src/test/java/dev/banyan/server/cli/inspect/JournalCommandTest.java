@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.ExitCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class JournalCommandTest extends AdminCommandTest {
     private static final String ENTRY =
             "{\"at\":\"2024-05-01T12:00:01.123Z\",\"kind\":\"CHILD_ATTACHED\",\"from\":null,\"to\":\"node-5\","

@@ -11,9 +11,11 @@ import dev.banyan.server.daemon.ServerSettings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("long")
 class CaCommandTest {
     @TempDir
     Path directory;

@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.ExitCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class LeaveCommandTest extends AdminCommandTest {
     private static final String LEAVE = "POST /v1/leave";
     private static final String HEALTH = "GET /health";

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.server.cli.AdminCommandTest;
 import dev.banyan.server.cli.ExitCode;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("long")
 class LimitsCommandTest extends AdminCommandTest {
     private static final String NONE = "{\"upBitsPerSecond\":0,\"downBitsPerSecond\":0,\"sourceBitsPerSecond\":0}";
     private static final String SOME =

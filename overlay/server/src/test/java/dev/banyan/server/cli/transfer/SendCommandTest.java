@@ -15,8 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class SendCommandTest extends AdminCommandTest {
     private static final long FILE_BYTES = 1_000_000;
     private static final String ID = "node-1/17/3";

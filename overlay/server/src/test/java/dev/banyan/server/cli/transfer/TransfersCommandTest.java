@@ -8,8 +8,10 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("long")
 class TransfersCommandTest extends AdminCommandTest {
     private static final String COMPLETE =
             "{\"id\":\"node-1/17/1\",\"source\":\"node-1\",\"fileName\":\"README.md\",\"fileBytes\":128700000,"

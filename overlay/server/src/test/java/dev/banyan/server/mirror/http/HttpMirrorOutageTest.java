@@ -31,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("long")
 class HttpMirrorOutageTest extends HttpMirrorFixture {
     private final String path = "/" + UUID.randomUUID();
 
@@ -216,7 +217,6 @@ class HttpMirrorOutageTest extends HttpMirrorFixture {
     }
 
     @Test
-    @Tag("long")
     void requestsToASilentOriginDoNotAccumulate() {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + filesPort + path))
                 .build();

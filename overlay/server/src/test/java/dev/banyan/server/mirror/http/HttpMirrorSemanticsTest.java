@@ -87,7 +87,6 @@ class HttpMirrorSemanticsTest extends HttpMirrorFixture {
 
     @ParameterizedTest
     @ValueSource(strings = {"Age", "Expires", "X-HF-Warning", "X-Request-Id"})
-    @Tag("smoke")
     void forwardsResponseFields(String name) throws Exception {
         serve("/described", LARGE, name, "590");
 

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A real node that reuses authorizations, and a registry on which the token of each repository is its name. */
+@Tag("long")
 class AuthorizationReuseTest {
     private static final HttpClient CLIENT = HttpClient.newHttpClient();
 
@@ -112,7 +113,6 @@ class AuthorizationReuseTest {
     }
 
     @Test
-    @Tag("long")
     void aLayerWhoseManifestStatesTheWrongSizeIsNotReadAheadButServed() throws Exception {
         String next = store("sized", "blobs", "longer");
         beginPull("sized", layer("longer").replace(":6}", ":2}"));

@@ -156,7 +156,6 @@ class BundledPullTest {
     }
 
     @Test
-    @Tag("smoke")
     void layersAreDownloadedWithoutASeparateCheckAndBundledWithinASite() {
         Image image = new Image("plain");
         assertThat(image.pull(0, LAYERS)).containsOnly("ORIGIN");
