@@ -2,7 +2,6 @@ package dev.banyan.overlay.bulk;
 
 import dev.banyan.overlay.bulk.delta.ChunkSearch;
 import dev.banyan.overlay.bulk.delta.ChunkSums;
-import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -36,7 +35,7 @@ final class PreviousVersion {
 
     private final TransferHeader header;
     private final SourceContent file;
-    private final IncomingFile copy;
+    private final TransferFile copy;
     private final Pages pages;
     private final ChunkSearch search;
     /** The last chunk if it is lacking and shorter than others, else -1. */
@@ -47,7 +46,7 @@ final class PreviousVersion {
     private boolean alike;
     private boolean searched;
 
-    private PreviousVersion(TransferHeader header, SourceContent file, IncomingFile copy, Pages pages, BitSet lacking) {
+    private PreviousVersion(TransferHeader header, SourceContent file, TransferFile copy, Pages pages, BitSet lacking) {
         this.header = header;
         this.file = file;
         this.copy = copy;
@@ -83,8 +82,7 @@ final class PreviousVersion {
      */
     static Optional<PreviousVersion> of(TransferHeader header, TransferFile file, Pages pages, BitSet lacking)
             throws StoreException {
-        IncomingFile copy = file.open();
-        return file.previous().map(previous -> new PreviousVersion(header, previous, copy, pages, lacking));
+        return file.previous().map(previous -> new PreviousVersion(header, previous, file, pages, lacking));
     }
 
     /** Whether all was gone through that may hold anything. */
@@ -143,7 +141,7 @@ final class PreviousVersion {
         int held = -1;
         for (Copy next = copies.poll(); next != null; next = room > 0 ? copies.poll() : null) {
             if (held != next.found()) {
-                copy.read(header.chunkOffset(next.found()), header.chunkBytes(), content.clear());
+                copy.open().read(header.chunkOffset(next.found()), header.chunkBytes(), content.clear());
                 held = next.found();
             }
             if (isTaken(next.other(), content)) {
@@ -157,8 +155,7 @@ final class PreviousVersion {
         if (!pages.isRight(index, content)) {
             return false;
         }
-        copy.write(header.chunkOffset(index), content);
-        copy.claim(index, () -> pages.digests(header.pageOf(index)));
+        copy.storeContent(index, content, () -> pages.digests(header.pageOf(index)));
         return true;
     }
 

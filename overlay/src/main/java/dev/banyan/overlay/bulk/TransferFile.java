@@ -393,33 +393,33 @@ final class TransferFile {
                     "the digest of " + header.fileName() + " does not match the source's; send it again");
         }
         // Cached and relayed chunks are verified by their readers.
-        if (!unnamed && header.kind().cacheKey().isEmpty()) {
-            readBack();
+        if (!unnamed && header.kind().sendsChunks() && header.kind().cacheKey().isEmpty()) {
+            readBack(pages);
         }
     }
 
-    private void readBack() throws StoreException {
+    private void readBack(Pages pages) throws StoreException {
         IncomingFile store = open();
+        if (store.existing().filter(ExistingFile::isWhole).isPresent()) {
+            return; // the identical content at the target is kept, and this copy is not committed
+        }
         ByteBuf chunk = allocator.directBuffer(header.chunkBytes(), header.chunkBytes());
         try {
             for (int index = 0; index < header.chunkCount(); index++) {
-                // The others belong to an identical file at the target, which is kept.
-                if (checksums.has(index)) {
-                    readBack(store, index, chunk.clear());
-                }
+                readBack(store, index, chunk.clear(), pages);
             }
         } finally {
             chunk.release();
         }
     }
 
-    private void readBack(IncomingFile store, int index, ByteBuf chunk) throws StoreException {
+    private void readBack(IncomingFile store, int index, ByteBuf chunk, Pages pages) throws StoreException {
         try {
             store.read(header.chunkOffset(index), header.chunkLength(index), chunk);
         } catch (StoreException e) {
             throw new StoreException(StoreException.Kind.COPY_DAMAGED, String.valueOf(e.getMessage()), e);
         }
-        if (!checksums.confirm(index, chunk)) {
+        if (!checksums.confirm(index, chunk) && !pages.isRight(index, chunk)) {
             throw new StoreException(
                     StoreException.Kind.COPY_DAMAGED,
                     "the partial copy of " + store.target() + " was corrupted in the chunk at offset "

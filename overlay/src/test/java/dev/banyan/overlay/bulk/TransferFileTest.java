@@ -109,4 +109,23 @@ class TransferFileTest {
         assertThatThrownBy(() -> copy.read(0)).isInstanceOf(StoreException.class);
         assertThat(allocator.metric().usedDirectMemory()).isZero();
     }
+
+    @Test
+    void aChunkThatWasWrittenWithoutAChecksumIsReadBackToo() throws IOException {
+        TransferFile direct = TransferFile.copy(
+                header,
+                Files.createDirectory(root.resolve("direct")),
+                PartialCopyCleaner.NONE,
+                DirectoryStore.NONE,
+                FileOpener.SYSTEM,
+                allocator);
+        direct.open().write(0, Unpooled.wrappedBuffer(Files.readAllBytes(original)));
+        direct.check(pages);
+
+        direct.open().write(CHUNK_BYTES, Unpooled.wrappedBuffer(new byte[] {1, 2, 3}));
+
+        assertThatThrownBy(() -> direct.check(pages))
+                .hasMessageContaining("corrupted in the chunk at offset " + CHUNK_BYTES);
+        direct.close();
+    }
 }

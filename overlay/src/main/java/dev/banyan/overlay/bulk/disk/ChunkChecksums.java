@@ -29,11 +29,6 @@ public final class ChunkChecksums {
         values[index] = PRESENT | checksum.getValue();
     }
 
-    /** Returns whether a chunk has a checksum. */
-    public boolean has(int index) {
-        return get(index) != 0;
-    }
-
     private synchronized long get(int index) {
         return index < values.length ? values[index] : 0;
     }

@@ -151,7 +151,7 @@ public final class ExistingFile {
     }
 
     /** Whether all chunks were found right, and there are no others. */
-    boolean isWhole() {
+    public boolean isWhole() {
         lock.readLock().lock();
         try {
             return !hasOtherLength && right.cardinality() == chunkCount;
