@@ -1,0 +1,227 @@
+package dev.banyan.sim;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+
+/**
+ * A file transfer on a network that only the hosts' access links limit. Simulations and benchmarks share these shapes. Immutable.
+ *
+ * @param name the name on the command line and in reports
+ * @param hosts the source, at index 0, and the recipients, of which at least one is awaited
+ * @param loss the probability that a packet between two hosts is lost; from 0 to below 1
+ * @param changes the rate changes during the transfer; the constructor sorts them by time
+ * @param fileBytes the size of the file; positive
+ */
+public record NetworkShape(String name, List<Host> hosts, double loss, List<RateChange> changes, long fileBytes) {
+    private static final long MBIT = 1_000_000;
+    private static final long MB = 1_000_000;
+
+    /** Long enough that connection setup and slow start do not decide a result. */
+    private static final int RANDOM_BOUND_SECONDS = 20;
+
+    private static final double BOUND_PRECISION_SECONDS = 1e-6;
+
+    /** The capacity of an access link; both rates are positive. */
+    public record Rates(long uplinkBitsPerSecond, long downlinkBitsPerSecond) {
+        /** @throws IllegalArgumentException if a rate is not positive */
+        public Rates {
+            require(uplinkBitsPerSecond > 0 && downlinkBitsPerSecond > 0, "rates must be positive");
+        }
+    }
+
+    /**
+     * A host and its access link.
+     *
+     * @param rates the rates when the transfer starts
+     * @param delay the one-way delay of the link; a path has the sum of its two hosts' delays
+     * @param awaited whether the measured time includes this host's copy; false for the source
+     */
+    public record Host(Rates rates, Duration delay, boolean awaited) {}
+
+    /** Gives the host with this index new rates, {@code after} the start of the transfer. */
+    public record RateChange(Duration after, int host, Rates rates) {}
+
+    /** @throws IllegalArgumentException if a component is out of range */
+    public NetworkShape {
+        hosts = List.copyOf(hosts);
+        changes =
+                changes.stream().sorted(Comparator.comparing(RateChange::after)).toList();
+        require(hosts.stream().anyMatch(Host::awaited), "at least one recipient must be awaited");
+        require(!hosts.get(0).awaited(), "the source cannot be awaited");
+        require(loss >= 0 && loss < 1, "loss must be from 0 to below 1, was " + loss);
+        require(fileBytes > 0, "the file size must be positive, was " + fileBytes);
+        for (RateChange change : changes) {
+            require(
+                    change.host() >= 0
+                            && change.host() < hosts.size()
+                            && !change.after().isNegative(),
+                    "a rate change needs an existing host and a time that is not negative");
+        }
+    }
+
+    /** Returns the named shapes, each with a source and four recipients. */
+    public static List<NetworkShape> named() {
+        return List.of(equal(), asymmetric(), slowMember(), becomesSlow(), longLossy());
+    }
+
+    /** All links have 20 Mbit/s. */
+    public static NetworkShape equal() {
+        Host fast = recipient(20, 20);
+        return new NetworkShape("equal", fiveHosts(fast, fast, fast), 0, List.of(), 30 * MB);
+    }
+
+    /** The source has 20 Mbit/s; the recipients have 20 down and 2 up. */
+    public static NetworkShape asymmetric() {
+        Host home = recipient(2, 20);
+        return new NetworkShape("asymmetric", fiveHosts(recipient(20, 20), home, home), 0, List.of(), 14 * MB);
+    }
+
+    /** Host 2 has 2 Mbit/s and is not awaited; the others have 20. */
+    public static NetworkShape slowMember() {
+        Host fast = recipient(20, 20);
+        return new NetworkShape(
+                "slow-member", fiveHosts(fast, notAwaited(recipient(2, 2)), fast), 0, List.of(), 30 * MB);
+    }
+
+    /** All links have 20 Mbit/s until host 2, which is not awaited, drops to 2 Mbit/s after 4 s. */
+    public static NetworkShape becomesSlow() {
+        Host fast = recipient(20, 20);
+        RateChange drop = new RateChange(Duration.ofSeconds(4), 2, new Rates(2 * MBIT, 2 * MBIT));
+        return new NetworkShape("becomes-slow", fiveHosts(fast, notAwaited(fast), fast), 0, List.of(drop), 30 * MB);
+    }
+
+    /** All links have 10 Mbit/s, with a round trip of 150 ms and 1 % loss in each direction. */
+    public static NetworkShape longLossy() {
+        Host far =
+                new Host(new Rates(10 * MBIT, 10 * MBIT), Duration.ofMillis(75).dividedBy(2), true);
+        return new NetworkShape("long-lossy", fiveHosts(far, far, far), 0.01, List.of(), 12 * MB);
+    }
+
+    private static Host recipient(int uplinkMbit, int downlinkMbit) {
+        return new Host(new Rates(uplinkMbit * MBIT, downlinkMbit * MBIT), Duration.ofMillis(5), true);
+    }
+
+    private static Host notAwaited(Host host) {
+        return new Host(host.rates(), host.delay(), false);
+    }
+
+    private static List<Host> fiveHosts(Host source, Host second, Host others) {
+        return List.of(notAwaited(source), others, second, others, others);
+    }
+
+    /**
+     * Draws a network without loss in which all recipients are awaited. Uplinks are log-uniform from 1 to 30 Mbit/s. Nine of ten
+     * downlinks have 30 to 50 Mbit/s and the others 10 to 30, but never less than the uplink. One-way delays between hosts are 3 to
+     * 75 ms. The file is just large enough for a bound of 20 s.
+     *
+     * @param hostCount the number of hosts, including the source; at least 2
+     */
+    public static NetworkShape random(long seed, int hostCount) {
+        return sized("random-" + seed, drawHosts(new SplittableRandom(seed), hostCount), List.of());
+    }
+
+    /**
+     * Draws the hosts of {@link #random} and one rate change for every four hosts, rounded up. In each change a random host, possibly
+     * the source, draws its rates again, 2 to 15 s after the start.
+     */
+    public static NetworkShape randomChanging(long seed, int hostCount) {
+        SplittableRandom random = new SplittableRandom(seed);
+        List<Host> hosts = drawHosts(random, hostCount);
+        List<RateChange> changes = new ArrayList<>();
+        for (int i = 0; i < hostCount; i += 4) {
+            changes.add(new RateChange(
+                    Duration.ofMillis(random.nextLong(2_000, 15_000)), random.nextInt(hostCount), drawRates(random)));
+        }
+        return sized("changing-" + seed, hosts, changes);
+    }
+
+    private static List<Host> drawHosts(SplittableRandom random, int count) {
+        List<Host> hosts = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            hosts.add(new Host(drawRates(random), Duration.ofNanos(random.nextLong(1_500, 37_500) * 1_000), i > 0));
+        }
+        return hosts;
+    }
+
+    private static Rates drawRates(SplittableRandom random) {
+        long uplink = Math.round(MBIT * StrictMath.pow(30, random.nextDouble()));
+        long downlink = (random.nextInt(10) == 0 ? 10 : 30) * MBIT + random.nextLong(20 * MBIT);
+        return new Rates(uplink, Math.max(uplink, downlink));
+    }
+
+    private static NetworkShape sized(String name, List<Host> hosts, List<RateChange> changes) {
+        NetworkShape network = new NetworkShape(name, hosts, 0, changes, 1);
+        return network.withFileBytes((long) network.deliverableBytes(RANDOM_BOUND_SECONDS) + 1);
+    }
+
+    /** Returns the same network with a file of another size. */
+    public NetworkShape withFileBytes(long bytes) {
+        return new NetworkShape(name, hosts, loss, changes, bytes);
+    }
+
+    /** Returns the one-way delay between two different hosts. */
+    public Duration delay(int from, int to) {
+        return hosts.get(from).delay().plus(hosts.get(to).delay());
+    }
+
+    /** Returns the indices of the awaited recipients, in ascending order. */
+    public List<Integer> awaited() {
+        return IntStream.range(0, hosts.size())
+                .filter(i -> hosts.get(i).awaited())
+                .boxed()
+                .toList();
+    }
+
+    /**
+     * Returns the fluid lower bound: the earliest time at which the source's uplink and each awaited downlink can have carried one copy,
+     * and all uplinks together one copy per awaited recipient. It ignores delay, loss and headers. If rates change, even an ideal
+     * protocol may need longer, because the bound counts capacity that is available before the data is.
+     */
+    public double boundSeconds() {
+        double enough = 1;
+        while (deliverableBytes(enough) < fileBytes) {
+            enough *= 2;
+        }
+        for (double step = enough / 2; step > BOUND_PRECISION_SECONDS; step /= 2) {
+            if (deliverableBytes(enough - step) >= fileBytes) {
+                enough -= step;
+            }
+        }
+        return enough;
+    }
+
+    /** Returns the size of the largest file whose bound is at most this time. */
+    private double deliverableBytes(double seconds) {
+        List<Rates> rates = new ArrayList<>(hosts.stream().map(Host::rates).toList());
+        double[] upBits = rates.stream()
+                .mapToDouble(r -> r.uplinkBitsPerSecond() * seconds)
+                .toArray();
+        double[] downBits = rates.stream()
+                .mapToDouble(r -> r.downlinkBitsPerSecond() * seconds)
+                .toArray();
+        for (RateChange change : changes) {
+            double remaining = Math.max(0, seconds - change.after().toNanos() / 1e9);
+            Rates before = rates.set(change.host(), change.rates());
+            upBits[change.host()] += (change.rates().uplinkBitsPerSecond() - before.uplinkBitsPerSecond()) * remaining;
+            downBits[change.host()] +=
+                    (change.rates().downlinkBitsPerSecond() - before.downlinkBitsPerSecond()) * remaining;
+        }
+        List<Integer> awaited = awaited();
+        double bits = Math.min(upBits[0], Arrays.stream(upBits).sum() / awaited.size());
+        for (int host : awaited) {
+            bits = Math.min(bits, downBits[host]);
+        }
+        return bits / Byte.SIZE;
+    }
+
+    private static void require(boolean condition, String message) {
+        if (!condition) {
+            throw new IllegalArgumentException(message);
+        }
+    }
+}
