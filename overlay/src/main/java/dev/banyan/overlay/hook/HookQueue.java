@@ -74,8 +74,8 @@ final class HookQueue {
     }
 
     /** Terminates the leftover processes of the previous start, and queues its pending runs. */
-    void resume() {
-        for (HookRecord record : records.all()) {
+    void resume(List<HookRecord> stored) {
+        for (HookRecord record : stored) {
             if (record.result().isPresent()) {
                 if (!Files.exists(record.path(), LinkOption.NOFOLLOW_LINKS)) {
                     records.remove(record);

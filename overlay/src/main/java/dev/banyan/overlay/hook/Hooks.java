@@ -60,9 +60,11 @@ public final class Hooks implements AutoCloseable {
         return programs;
     }
 
-    /** Resumes the runs that were pending when the node last stopped. Call once, before any content arrives. */
+    /** Resumes the runs that were pending when the node last stopped. Blocking. Call once, before any content arrives. */
     public void resume() {
-        threads.schedule(queue::resume);
+        // A later listing could include the record of content that is being committed, and run or drop its hook.
+        List<HookRecord> stored = records.all();
+        threads.schedule(() -> queue.resume(stored));
     }
 
     /** Whether the hook runs for this transfer. */
