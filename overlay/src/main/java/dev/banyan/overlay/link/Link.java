@@ -66,10 +66,18 @@ public interface Link {
     void flush();
 
     /**
-     * Whether the link is open, no write has failed, and less than {@code banyan.link.unsent-limit} bytes are unsent.
+     * Whether the link is open, no write has failed, and less than {@code banyan.link.unsent-limit} bytes are unsent. A slow bulk link is
+     * full sooner: when it and the kernel together hold what it delivers in {@code banyan.link.ahead}, or 8 KiB if that is more.
      * {@link LinkListener#drained} reports when a full link becomes writable again.
      */
     boolean writable();
+
+    /**
+     * Whether unsent data of a bulk link is waiting for the network or a rate limit. False if nothing waits, or only because the peer does not
+     * read. Waits for the network count after about 50 ms. Without epoll the cause is unknown, and every full link counts. On the link's event
+     * loop only.
+     */
+    boolean isPathLimited();
 
     /** Bytes accepted by {@link #send} that the kernel has not taken yet, headers included. */
     long unsentBytes();

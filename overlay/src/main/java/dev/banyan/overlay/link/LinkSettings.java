@@ -5,6 +5,7 @@ import dev.banyan.overlay.link.frame.FrameRules;
 import dev.banyan.tree.config.BitRate;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Settings of {@code banyan.link}.
@@ -13,6 +14,7 @@ import java.time.Duration;
  * @param threads event loops of the node
  * @param shared whether the event loops are those that all such nodes of this JVM share, one per processor
  * @param transport which kind of sockets
+ * @param congestionControl the TCP algorithm that bulk links request; empty for the system's default
  * @param handshakeTimeout from the connection to the end of the handshake
  * @param closeTimeout longest graceful close of one link
  * @param maxConnections most connections, dialled and accepted
@@ -35,6 +37,7 @@ public record LinkSettings(
         int threads,
         boolean shared,
         Transport transport,
+        Optional<String> congestionControl,
         Duration handshakeTimeout,
         Duration closeTimeout,
         int maxConnections,
@@ -78,6 +81,7 @@ public record LinkSettings(
                 section.intBetween(1, 256, "threads"),
                 section.flag("shared", false),
                 transport(section),
+                congestionControl(section),
                 section.positiveDuration("handshake-timeout", Duration.ofSeconds(5)),
                 section.positiveDuration("close-timeout", Duration.ofSeconds(2)),
                 section.intBetween(1, 1_000_000, "max-connections"),
@@ -116,6 +120,16 @@ public record LinkSettings(
     @Override
     public int dataFrameLimit(boolean bulk) {
         return bulk ? chunkFrameLimit : streamFrameLimit;
+    }
+
+    private static Optional<String> congestionControl(Section section) {
+        String name = section.text("congestion-control");
+        if (!name.matches("[a-z0-9_-]{1,15}")) {
+            throw section.bad(
+                    "congestion-control",
+                    "must be system or the name of a TCP algorithm, such as bbr or cubic, was '" + name + "'");
+        }
+        return name.equals("system") ? Optional.empty() : Optional.of(name);
     }
 
     private static Transport transport(Section section) {

@@ -42,7 +42,10 @@ final class OpenLink implements Link, Stage {
     private final LinkListener listener;
     private final FrameRules rules;
     private final Outbound outbound;
-    private final SendAhead ahead;
+
+    /** Null unless this is a bulk link whose kernel provides {@link TcpInfo}. */
+    private final @Nullable BulkSocket socket;
+
     private final LinkLiveness liveness;
     private final boolean bulk;
 
@@ -86,8 +89,10 @@ final class OpenLink implements Link, Stage {
         if (bulk) {
             connection.channel().pipeline().addFirst(runtime.downLimit());
             connection.carryFiles();
+            settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
         }
-        this.ahead = new SendAhead(connection.channel(), settings, runtime.now());
+        TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
+        this.socket = info == null ? null : new BulkSocket(runtime, connection.channel(), info, this::reportDrained);
         this.liveness = new LinkLiveness(settings.liveness(), runtime.now());
         this.wake = new Alarm(connection.loop(), runtime.nanoClock(), this::live);
         this.peerBytes = connection.countFor(terms.peer().name());
@@ -188,7 +193,16 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public boolean writable() {
-        return !ended && !broken && unsent.get() < runtime.settings().unsentLimit();
+        return !ended && !broken && unsent.get() < roomBytes();
+    }
+
+    private long roomBytes() {
+        return socket == null ? runtime.settings().unsentLimit() : socket.roomBytes();
+    }
+
+    @Override
+    public boolean isPathLimited() {
+        return !ended && (outbound.waitsForPacer() || (socket == null ? !writable() : socket.isPathLimited()));
     }
 
     @Override
@@ -279,7 +293,7 @@ final class OpenLink implements Link, Stage {
             return false;
         }
         runtime.counters().countFrameSent();
-        if (total >= runtime.settings().unsentLimit()) {
+        if (total >= roomBytes()) {
             owesDrained = true;
         }
         return true;
@@ -400,17 +414,27 @@ final class OpenLink implements Link, Stage {
         if (sent) {
             runtime.counters().countBytesSent(bulk, bytes);
             peerBytes.countSent(bytes);
-            if (bulk) {
-                ahead.sent(bytes, runtime.now());
-            } else {
+            if (socket != null) {
+                socket.written();
+            } else if (!bulk) {
                 runtime.uplink().passed(bytes);
             }
         } else {
             // Further writes fail at once, so a sender that fills the link would never give the event loop back.
             broken = true;
         }
-        long left = unsent.addAndGet(-bytes);
-        if (owesDrained && left < runtime.settings().unsentLimit() / 2 && writable()) {
+        if (unsent.getAndAdd(-bytes) >= roomBytes()) {
+            owesDrained = true;
+        }
+        reportDrained();
+    }
+
+    private void reportDrained() {
+        long left = unsent.get();
+        if (left >= roomBytes()) {
+            // The room can shrink without a send.
+            owesDrained = true;
+        } else if (owesDrained && left < runtime.settings().unsentLimit() / 2 && writable()) {
             owesDrained = false;
             call(() -> listener.drained(this));
         }
@@ -605,6 +629,9 @@ final class OpenLink implements Link, Stage {
         ended = true;
         countFullRate(false);
         countStarvedPeer(false);
+        if (socket != null) {
+            socket.close();
+        }
         wake.cancel();
         try {
             if (side != null) {

@@ -65,6 +65,11 @@ abstract class Outbound {
     /** Drops what is not in the socket's hands yet. */
     abstract void discard();
 
+    /** Whether bytes that the socket would accept are waiting for a pacer. */
+    boolean waitsForPacer() {
+        return false;
+    }
+
     final Channel channel() {
         return channel;
     }
@@ -167,6 +172,11 @@ abstract class Outbound {
                 }
             }
             send(bytes);
+        }
+
+        @Override
+        boolean waitsForPacer() {
+            return !queue.isEmpty() && channel().isWritable();
         }
 
         private boolean isLimited() {

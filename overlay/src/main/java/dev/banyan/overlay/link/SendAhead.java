@@ -1,73 +1,48 @@
 package dev.banyan.overlay.link;
 
-import io.netty.channel.Channel;
-import io.netty.channel.epoll.EpollChannelOption;
-import io.netty.channel.epoll.EpollSocketChannel;
-
 /**
- * How much a bulk link hands to the system ahead of its line: what leaves in {@code banyan.link.ahead}. The line is not silent, then, while
- * this process waits for a processor, which on a busy machine takes longer than the few milliseconds that
- * {@code banyan.link.unsent-limit} lasts; and a line that is needed whole never makes up for a silence. More would only put what a link has to say behind
- * what it has sent. Used on the event loop of its link.
+ * Sizes the send queue of a bulk link to what the link delivers in {@code banyan.link.ahead}. That keeps the network busy while this process
+ * waits for a CPU. A longer queue would delay control frames, and commit chunks that another link could send sooner. Pure; not thread-safe.
  */
 final class SendAhead {
+    static final long BYTES_MIN = 8 << 10;
+
+    /** Linux's default maximum for a send buffer. */
+    static final long BYTES_MAX = 4 << 20;
+
     private static final long WINDOW_NANOS = 200_000_000;
-    /** A link that sent nothing for so long says nothing of its rate. */
+
+    /** A longer window contains a pause, and does not show the link's rate. */
     private static final long PAUSE_NANOS = 1_000_000_000;
-    /** Linux takes no more of one socket, unless told to. */
-    private static final long BYTES_MAX = 4 << 20;
 
-    private static final int GROWTH = 2;
-
-    private final Channel channel;
     private final long aheadNanos;
-    private final long leastBytes;
-    private long limitBytes;
-    /** What the last change of the limit adds to what the system takes, though it does not leave. */
-    private long grownBytes;
-
+    private final long quickBytes;
+    private long limitBytes = BYTES_MIN;
     private long beginNanos;
-    private long sentBytes;
+    private long beginBytes;
 
-    SendAhead(Channel channel, LinkSettings settings, long nowNanos) {
-        this.channel = channel;
-        this.aheadNanos = settings.ahead().toNanos();
-        this.leastBytes = settings.unsentLimit();
-        this.limitBytes = leastBytes;
+    /** @param quickBytes up to this size the queue grows with every acknowledgement; above it, it at most doubles in each window */
+    SendAhead(long aheadNanos, long quickBytes, long nowNanos) {
+        this.aheadNanos = aheadNanos;
+        this.quickBytes = quickBytes;
         this.beginNanos = nowNanos;
     }
 
-    /** So many unsent bytes it takes at most. */
     long limitBytes() {
         return limitBytes;
     }
 
-    /** The system has taken so many bytes more. */
-    void sent(long bytes, long nowNanos) {
-        sentBytes += bytes;
+    /** Reports the total bytes that the peer has acknowledged. */
+    void acked(long nowNanos, long totalBytes) {
         long nanos = nowNanos - beginNanos;
-        if (nanos < WINDOW_NANOS) {
-            return;
-        }
-        if (nanos < PAUSE_NANOS) {
-            double left = Math.max(0, sentBytes - grownBytes);
-            // A peer that has just turned to this node may turn to another one again, as when a plan comes.
-            double most = Math.min(BYTES_MAX, GROWTH * limitBytes);
-            adapt(Math.max(leastBytes, (long) Math.min(most, left * aheadNanos / nanos)));
-        }
-        beginNanos = nowNanos;
-        sentBytes = 0;
-    }
-
-    private void adapt(long wanted) {
-        grownBytes = 0;
-        // Less than a quarter more or less is not worth a call of the system.
-        if (4 * Math.abs(wanted - limitBytes) > limitBytes) {
-            grownBytes = wanted - limitBytes;
-            limitBytes = wanted;
-            if (channel instanceof EpollSocketChannel) {
-                channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, wanted);
+        long wanted = (long) ((double) (totalBytes - beginBytes) * aheadNanos / Math.max(nanos, WINDOW_NANOS));
+        if (nanos >= WINDOW_NANOS) {
+            if (nanos < PAUSE_NANOS) {
+                limitBytes = Math.max(BYTES_MIN, Math.min(wanted, Math.min(BYTES_MAX, 2 * limitBytes)));
             }
+            beginNanos = nowNanos;
+            beginBytes = totalBytes;
         }
+        limitBytes = Math.max(limitBytes, Math.min(wanted, quickBytes));
     }
 }

@@ -167,6 +167,11 @@ class LiveShellTest {
         }
 
         @Override
+        public boolean isPathLimited() {
+            return false;
+        }
+
+        @Override
         public long unsentBytes() {
             return unsent;
         }

@@ -1,0 +1,62 @@
+package dev.banyan.overlay.link;
+
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelException;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollSocketChannel;
+import io.netty.channel.unix.RawUnixChannelOption;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Linux's TCP socket options. They have no effect without epoll, on a closed socket, or if the kernel refuses them. */
+final class TcpOptions {
+    private static final Logger LOG = LoggerFactory.getLogger(TcpOptions.class);
+    private static final int SOL_TCP = 6;
+    private static final int NAME_BYTES = 16;
+    private static final RawUnixChannelOption INFO = new RawUnixChannelOption("TCP_INFO", SOL_TCP, 11, TcpInfo.BYTES);
+    private static final RawUnixChannelOption CONGESTION =
+            new RawUnixChannelOption("TCP_CONGESTION", SOL_TCP, 13, NAME_BYTES);
+
+    private TcpOptions() {}
+
+    /** Returns the state of the connection, or null if it is unavailable. */
+    static @Nullable TcpInfo info(Channel channel) {
+        try {
+            return isOpenEpoll(channel) ? TcpInfo.decode(channel.config().getOption(INFO)) : null;
+        } catch (ChannelException e) {
+            LOG.debug("cannot read TCP_INFO of {}: {}", channel, e.getMessage());
+            return null;
+        }
+    }
+
+    /** Selects a congestion control algorithm, and returns whether the kernel accepted it. */
+    static boolean congestionControl(Channel channel, String name) {
+        return set(
+                channel,
+                CONGESTION,
+                ByteBuffer.wrap(Arrays.copyOf(name.getBytes(StandardCharsets.US_ASCII), NAME_BYTES)));
+    }
+
+    /** Limits the unsent bytes that the kernel accepts. It exceeds the limit by up to 64 KiB. */
+    static void unsentLimit(Channel channel, long bytes) {
+        set(channel, EpollChannelOption.TCP_NOTSENT_LOWAT, bytes);
+    }
+
+    private static <T> boolean set(Channel channel, ChannelOption<T> option, T value) {
+        try {
+            return isOpenEpoll(channel) && channel.config().setOption(option, value);
+        } catch (ChannelException e) {
+            LOG.debug("cannot set {} of {}: {}", option, channel, e.getMessage());
+            return false;
+        }
+    }
+
+    private static boolean isOpenEpoll(Channel channel) {
+        return channel instanceof EpollSocketChannel && channel.isOpen();
+    }
+}
