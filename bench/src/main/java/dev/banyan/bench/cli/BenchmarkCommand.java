@@ -88,6 +88,14 @@ abstract class BenchmarkCommand<O, R> implements Runnable {
     /** @throws CommandFailedException if what was found is a failure of the command */
     void judge(R report) {}
 
+    /** Throws an {@link IllegalArgumentException} if the parent command was given options, which a subcommand would ignore. */
+    final void rejectOptionsOfParent() {
+        if (spec.parent().commandLine().getParseResult().matchedOptions().stream()
+                .anyMatch(option -> !option.inherited())) {
+            throw new IllegalArgumentException("options must follow '" + spec.name() + "'");
+        }
+    }
+
     /** Returns the command as the user typed it. */
     final String commandLine() {
         return "banyan " + String.join(" ", spec.commandLine().getParseResult().originalArgs());

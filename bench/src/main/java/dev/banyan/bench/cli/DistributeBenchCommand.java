@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
             "# Compare edge nodes with core nodes",
             "sudo banyan bench distribute --contestants banyan,edge"
         },
-        subcommands = RebuiltBenchCommand.class)
+        subcommands = {NetworksBenchCommand.class, RebuiltBenchCommand.class})
 final class DistributeBenchCommand extends BenchmarkCommand<DistributeOptions, DistributeReport> {
     /** For the processes of a contestant. */
     private static final double START_SECONDS = 10;

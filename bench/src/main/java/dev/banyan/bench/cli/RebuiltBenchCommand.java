@@ -14,9 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code banyan bench distribute rebuilt}: a new build to members that have the previous one. */
 @Command(
@@ -87,20 +85,13 @@ final class RebuiltBenchCommand extends BenchmarkCommand<RebuiltOptions, Rebuilt
             description = "Systems to measure, in this order (default: all; rsync only if installed).")
     private List<String> contestants = List.of();
 
-    @Spec
-    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
-    private CommandSpec command;
-
     RebuiltBenchCommand(Console console) {
         super(console);
     }
 
     @Override
     RebuiltOptions options() {
-        if (command.parent().commandLine().getParseResult().matchedOptions().stream()
-                .anyMatch(option -> !option.inherited())) {
-            throw new IllegalArgumentException("options must follow 'rebuilt'");
-        }
+        rejectOptionsOfParent();
         return new RebuiltOptions(
                 contestants.isEmpty()
                         ? Method.available()

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -40,8 +41,10 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private static final int HOSTS_PER_NET = 250;
     private static final String SWITCH_ADDRESS = "10.213.255.254";
 
-    private final long pid = ProcessHandle.current().pid();
-    private final String hub = PREFIX + pid + "-switch";
+    private static final AtomicInteger CREATED = new AtomicInteger();
+
+    private final String namePrefix = PREFIX + ProcessHandle.current().pid() + "-" + CREATED.incrementAndGet() + "-";
+    private final String hub = namePrefix + "switch";
     private final List<String> hosts = new ArrayList<>();
     private final ShutdownHook onExit = new ShutdownHook("network-end", this::remove);
 
@@ -88,7 +91,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
         Shell.run("ip", "-n", hub, "link", "add", "br0", "type", "bridge");
         Shell.run("ip", "-n", hub, "link", "set", "br0", "up");
         for (int i = 0; i < count; i++) {
-            String host = PREFIX + pid + "-" + i;
+            String host = namePrefix + i;
             String port = port(i);
             Shell.run("ip", "netns", "add", host);
             hosts.add(host);
@@ -105,6 +108,14 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
 
     private static String port(int host) {
         return "v" + host;
+    }
+
+    /** Sets the MTU of all cables, in bytes. */
+    void setMtu(int bytes) {
+        for (int i = 0; i < hosts.size(); i++) {
+            Shell.run("ip", "-n", hosts.get(i), "link", "set", "eth0", "mtu", Integer.toString(bytes));
+            Shell.run("ip", "-n", hub, "link", "set", port(i), "mtu", Integer.toString(bytes));
+        }
     }
 
     /** Silently drops all packets to and from a host. Its own interface stays up. */
@@ -207,7 +218,7 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
             if (name.matches(PREFIX + "\\d+-.*")) {
                 long owner = Long.parseLong(name.substring(PREFIX.length()).split("-", 2)[0]);
                 if (ProcessHandle.of(owner).isEmpty()) {
-                    Shell.run("ip", "netns", "delete", name);
+                    delete(name);
                 }
             }
         }
@@ -216,12 +227,14 @@ public final class HostNetwork implements BenchHosts, AutoCloseable {
     private synchronized void remove() {
         List<String> all = namespaces();
         hosts.clear();
-        for (String namespace : all) {
-            try {
-                Shell.run("ip", "netns", "delete", namespace);
-            } catch (BenchException e) {
-                // It was not made, or is gone; what cannot be removed, the next run removes.
-            }
+        all.forEach(HostNetwork::delete);
+    }
+
+    private static void delete(String namespace) {
+        try {
+            Shell.run("ip", "netns", "delete", namespace);
+        } catch (BenchException e) {
+            // It was never created, or a concurrent run has deleted it. Otherwise the next run tries again.
         }
     }
 

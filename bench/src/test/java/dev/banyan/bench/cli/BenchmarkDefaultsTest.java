@@ -30,9 +30,9 @@ class BenchmarkDefaultsTest {
         CommandLine.IFactory subcommands = new CommandLine.IFactory() {
             @Override
             public <K> K create(Class<K> type) throws Exception {
-                return type == RebuiltBenchCommand.class
-                        ? type.cast(
-                                new RebuiltBenchCommand(RecordedConsole.piped().console()))
+                return BenchmarkCommand.class.isAssignableFrom(type)
+                        ? type.getDeclaredConstructor(Console.class)
+                                .newInstance(RecordedConsole.piped().console())
                         : CommandLine.defaultFactory().create(type);
             }
         };

@@ -1,0 +1,48 @@
+package dev.banyan.bench.distribute;
+
+import dev.banyan.bench.live.PartProcess;
+import dev.banyan.bench.live.Wire;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+/** The running processes of one tool, which distribute one file from host 0. Failures throw a {@link BenchException}. */
+interface Distributor {
+    /** Starts the transfer, and returns its start as {@link System#nanoTime}. */
+    long send(Path file);
+
+    /** Returns a recipient's copy once the tool presents it as complete. Does not block. */
+    Optional<Path> copy(int host);
+
+    /** Returns the share of the received payload, 0 to 1, that the recipients already had; empty if the tool does not count it. */
+    default Optional<Double> duplicateShare() {
+        return Optional.empty();
+    }
+
+    /** Adapts a crew that has started. */
+    static Distributor of(Crew crew) {
+        List<CompletableFuture<Path>> copies = new ArrayList<>();
+        return new Distributor() {
+            @Override
+            public long send(Path file) {
+                long startNanos = crew.send(file);
+                for (int host = 1; host < crew.hosts.size(); host++) {
+                    Path copy = crew.directory(host).resolve(file.getFileName());
+                    copies.add(
+                            crew.hosts.get(host).ask("received", Wire.object()).thenApply(reading -> copy));
+                }
+                return startNanos;
+            }
+
+            @Override
+            public Optional<Path> copy(int host) {
+                return Optional.of(copies.get(host - 1))
+                        .filter(CompletableFuture::isDone)
+                        .map(copy -> PartProcess.join(copy, "the transfer", Duration.ZERO));
+            }
+        };
+    }
+}

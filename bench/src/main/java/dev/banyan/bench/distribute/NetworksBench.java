@@ -1,0 +1,160 @@
+package dev.banyan.bench.distribute;
+
+import dev.banyan.bench.distribute.NetworksOptions.Tool;
+import dev.banyan.bench.distribute.NetworksReport.Result;
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.PartFleet;
+import dev.banyan.bench.live.Pause;
+import dev.banyan.bench.live.Shell;
+import dev.banyan.bench.live.Watcher;
+import dev.banyan.bench.live.node.Installation;
+import dev.banyan.sim.NetworkShape;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+
+/** Distributes a file on networks with unequal links. Every transfer has new processes and a network of its own. */
+public final class NetworksBench {
+    /** Banyan has failed if it needs this multiple of the bound, and {@link Crew#PATIENCE} on top. */
+    private static final int BANYAN_LIMIT = 10;
+
+    /** Keeps the CPU time of the processes' start out of the transfer. */
+    private static final Duration SETTLE = Duration.ofSeconds(2);
+
+    private static final Duration FIRST_USE_TIMEOUT = Duration.ofMinutes(15);
+
+    private final NetworksOptions options;
+    private final Watcher watcher;
+    private final Installation build;
+    private final Installation baseline;
+
+    /** @throws BenchException if a build or a required program is missing */
+    public NetworksBench(NetworksOptions options, Watcher watcher) {
+        this.options = options;
+        this.watcher = watcher;
+        if (options.tools().contains(Tool.ARIA2) && !SwarmPart.isInstalled()) {
+            throw new BenchException("aria2c is not installed; install it, or remove aria2 from --contestants");
+        }
+        try {
+            build = options.build().isPresent() ? prepared(options.build().get()) : Installation.present();
+        } catch (IOException e) {
+            throw new BenchException("cannot run Banyan: " + e, e);
+        }
+        baseline = options.baseline().map(NetworksBench::prepared).orElse(build);
+    }
+
+    /** The first use of an installation can build it, or create its class archive. */
+    private static Installation prepared(Path directory) {
+        Installation installation = Installation.in(directory);
+        Shell.run(FIRST_USE_TIMEOUT, installation.banyan("version").toArray(String[]::new));
+        return installation;
+    }
+
+    /**
+     * Measures all tools on all networks.
+     *
+     * @throws BenchException if a network cannot be created, a process fails, or a copy is wrong
+     */
+    public NetworksReport run() {
+        List<NetworksReport.Network> networks = new ArrayList<>();
+        List<List<Tool>> batches = options.concurrent()
+                ? List.of(options.tools())
+                : options.tools().stream().map(List::of).toList();
+        for (NetworkShape shape : options.shapes()) {
+            watcher.doing(networks.size(), options.shapes().size(), shape.name());
+            Map<Tool, Result> results = new ConcurrentHashMap<>();
+            batches.forEach(tools -> measureTogether(shape, tools, results));
+            Map<String, Result> byLabel = new LinkedHashMap<>();
+            new TreeMap<>(results).forEach((tool, result) -> byLabel.put(tool.label(), result));
+            networks.add(NetworksReport.Network.of(shape, byLabel));
+        }
+        return NetworksReport.of(options.tools(), options.concurrent(), networks);
+    }
+
+    /** The first failure interrupts the other tools. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the completion service returns the futures again
+    private void measureTogether(NetworkShape shape, List<Tool> tools, Map<Tool, Result> results) {
+        CountDownLatch starting = new CountDownLatch(tools.size());
+        ExecutorService threads = Executors.newFixedThreadPool(tools.size());
+        CompletionService<Result> finished = new ExecutorCompletionService<>(threads);
+        try {
+            try {
+                tools.forEach(tool -> finished.submit(() -> measure(shape, tool, starting, results)));
+                for (int i = 0; i < tools.size(); i++) {
+                    finished.take().get();
+                }
+            } finally {
+                threads.shutdownNow();
+                threads.awaitTermination(Crew.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            }
+        } catch (ExecutionException e) {
+            throw new BenchException(
+                    shape.name() + ": "
+                            + (e.getCause() instanceof BenchException known ? known.getMessage() : e.getCause()),
+                    e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new BenchException("interrupted", e);
+        }
+    }
+
+    private Result measure(NetworkShape shape, Tool tool, CountDownLatch starting, Map<Tool, Result> results)
+            throws InterruptedException {
+        try (HostNetwork underlay = new HostNetwork(shape.hosts().size());
+                PartFleet fleet = new PartFleet()) {
+            ShapedNetwork network = new ShapedNetwork(shape, underlay, fleet);
+            Path file = fleet.scratch().resolve("file");
+            RandomFile.write(file, shape.fileBytes());
+            Distributor distributor = start(tool, shape.hosts().size(), network, fleet);
+            starting.countDown();
+            starting.await();
+            Pause.of(SETTLE);
+            double boundSeconds = shape.boundSeconds();
+            Result result = new TimedTransfer(shape, network, distributor)
+                    .run(file, () -> limitSeconds(tool, boundSeconds, results));
+            results.put(tool, result);
+            watcher.note(shape.name() + ", " + tool.label() + ": " + (result.over() ? "over " : "")
+                    + result.ratioToBound() + " times the bound");
+            return result;
+        }
+    }
+
+    private Distributor start(Tool tool, int hostCount, ShapedNetwork network, PartFleet fleet) {
+        if (tool.isPeer()) {
+            return Distributor.of(Crew.of(Contestant.of(tool.label()), hostCount - 1, network, fleet));
+        }
+        List<Installation> installations = IntStream.range(0, hostCount)
+                .mapToObj(host -> tool == Tool.BASELINE || (tool == Tool.MIXED && host % 2 == 1) ? baseline : build)
+                .toList();
+        return new StandaloneGroup(installations, network, fleet);
+    }
+
+    /** A peer gets at least the time that Banyan took, so that a stopped peer is known to be slower. */
+    private double limitSeconds(Tool tool, double boundSeconds, Map<Tool, Result> results) {
+        double banyanLimit = BANYAN_LIMIT * boundSeconds + Crew.PATIENCE.toSeconds();
+        if (!tool.isPeer()) {
+            return banyanLimit;
+        }
+        return options.tools().stream()
+                .filter(other -> !other.isPeer())
+                .map(other -> Optional.ofNullable(results.get(other))
+                        .map(Result::seconds)
+                        .orElse(banyanLimit))
+                .reduce(options.peerLimit() * boundSeconds, Math::max);
+    }
+}

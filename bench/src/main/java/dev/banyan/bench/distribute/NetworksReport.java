@@ -1,0 +1,134 @@
+package dev.banyan.bench.distribute;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.bench.distribute.NetworksOptions.Tool;
+import dev.banyan.bench.live.Machine;
+import dev.banyan.bench.live.Summary;
+import dev.banyan.sim.NetworkShape;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The results of {@code bench distribute networks}.
+ *
+ * @param concurrent whether the tools ran at the same time
+ * @param summary by tool
+ */
+public record NetworksReport(
+        boolean concurrent, List<Network> networks, Map<String, Overall> summary, Machine machine) {
+    /**
+     * One network.
+     *
+     * @param hosts the source first
+     * @param results by tool
+     */
+    public record Network(
+            String name,
+            List<Link> hosts,
+            double loss,
+            long fileBytes,
+            double boundSeconds,
+            Map<String, Result> results) {
+        static Network of(NetworkShape shape, Map<String, Result> results) {
+            List<Link> hosts = shape.hosts().stream()
+                    .map(host -> new Link(
+                            host.rates().uplinkBitsPerSecond(),
+                            host.rates().downlinkBitsPerSecond(),
+                            host.delay().toNanos() / 1e6))
+                    .toList();
+            return new Network(
+                    shape.name(), hosts, shape.loss(), shape.fileBytes(), round(shape.boundSeconds()), results);
+        }
+    }
+
+    /** A host's access link at the start of the transfer. */
+    public record Link(long uplinkBitsPerSecond, long downlinkBitsPerSecond, double delayMillis) {}
+
+    /**
+     * One transfer.
+     *
+     * @param seconds until the last awaited recipient had the file, or until the transfer was stopped
+     * @param over whether it was stopped at its time limit
+     * @param sourceCopies the IP bytes that the source sent, divided by the file size; one copy is about 1.04
+     * @param duplicateShare the share of the received payload that the recipients already had; null if unknown
+     * @param hosts the source first
+     * @param routerStallMillis the longest time for which the emulated network forwarded nothing; about 1 if it always had a CPU
+     * @param routerOverrunPackets packets that the emulated network lost unintentionally
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Result(
+            double seconds,
+            boolean over,
+            double ratioToBound,
+            double sourceCopies,
+            @Nullable Double duplicateShare,
+            List<HostResult> hosts,
+            long routerStallMillis,
+            long routerOverrunPackets) {}
+
+    /**
+     * One host in a transfer. Copies are IP bytes divided by the file size.
+     *
+     * @param seconds until it had the file; null for the source, and if it did not finish
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record HostResult(@Nullable Double seconds, double sentCopies, double receivedCopies) {}
+
+    /**
+     * One tool on all networks. A stopped transfer counts with the time at which it was stopped.
+     *
+     * @param overCount the number of stopped transfers
+     * @param worstRatioTo by other tool, the largest ratio of this tool's time to that tool's on one network; empty for peers
+     */
+    @JsonInclude(JsonInclude.Include.NON_NULL)
+    public record Overall(
+            Summary ratioToBound,
+            long overCount,
+            @Nullable Double duplicateShareMax,
+            Map<String, Double> worstRatioTo) {}
+
+    static NetworksReport of(List<Tool> tools, boolean concurrent, List<Network> networks) {
+        Map<String, Overall> summary = new LinkedHashMap<>();
+        for (Tool tool : tools) {
+            List<Result> own = results(networks, tool);
+            Map<String, Double> worst = new LinkedHashMap<>();
+            for (Tool other : tools) {
+                if (!tool.isPeer() && other.compareTo(tool) > 0) {
+                    List<Result> theirs = results(networks, other);
+                    for (int i = 0; i < own.size(); i++) {
+                        worst.merge(
+                                other.label(),
+                                round(own.get(i).seconds() / theirs.get(i).seconds()),
+                                Math::max);
+                    }
+                }
+            }
+            summary.put(
+                    tool.label(),
+                    new Overall(
+                            Summary.of(own.stream().map(Result::ratioToBound).toList())
+                                    .rounded(3),
+                            own.stream().filter(Result::over).count(),
+                            own.stream()
+                                    .flatMap(result -> Stream.ofNullable(result.duplicateShare()))
+                                    .max(Double::compare)
+                                    .orElse(null),
+                            worst));
+        }
+        return new NetworksReport(concurrent, List.copyOf(networks), summary, Machine.current());
+    }
+
+    private static List<Result> results(List<Network> networks, Tool tool) {
+        return networks.stream()
+                .map(network -> Objects.requireNonNull(network.results().get(tool.label())))
+                .toList();
+    }
+
+    static double round(double value) {
+        return Summary.round(value, 3);
+    }
+}

@@ -1,0 +1,95 @@
+package dev.banyan.bench.distribute;
+
+import dev.banyan.bench.live.BenchException;
+import dev.banyan.bench.live.Pause;
+import dev.banyan.sim.NetworkShape;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.DoubleSupplier;
+import java.util.stream.IntStream;
+
+/** Times one transfer on a {@link ShapedNetwork}, applies the shape's rate changes, and verifies the copies. Not thread-safe. */
+final class TimedTransfer {
+    private static final Duration POLL = Duration.ofMillis(20);
+
+    private final NetworkShape shape;
+    private final ShapedNetwork network;
+    private final Distributor distributor;
+    private final Map<Integer, Double> arrivalSeconds = new TreeMap<>();
+
+    TimedTransfer(NetworkShape shape, ShapedNetwork network, Distributor distributor) {
+        this.shape = shape;
+        this.network = network;
+        this.distributor = distributor;
+    }
+
+    /**
+     * Runs the transfer until all awaited recipients have the file, or until the limit.
+     *
+     * @param limitSeconds may change during the transfer
+     * @throws BenchException if a process fails, or a complete copy differs from the file
+     */
+    NetworksReport.Result run(Path file, DoubleSupplier limitSeconds) {
+        RouterPart.Counters before = network.counters();
+        double seconds = await(distributor.send(file), limitSeconds);
+        RouterPart.Counters after = network.counters();
+        for (int host : arrivalSeconds.keySet()) {
+            Crew.check(
+                    file,
+                    distributor
+                            .copy(host)
+                            .orElseThrow(() -> new BenchException("the copy of host " + host + " has disappeared")));
+        }
+        List<NetworksReport.HostResult> hosts = IntStream.range(0, shape.hosts().size())
+                .mapToObj(host -> new NetworksReport.HostResult(
+                        arrivalSeconds.get(host),
+                        copies(after.sentBytes().get(host) - before.sentBytes().get(host)),
+                        copies(after.receivedBytes().get(host)
+                                - before.receivedBytes().get(host))))
+                .toList();
+        return new NetworksReport.Result(
+                seconds,
+                !isComplete(),
+                NetworksReport.round(seconds / shape.boundSeconds()),
+                hosts.get(0).sentCopies(),
+                distributor.duplicateShare().map(NetworksReport::round).orElse(null),
+                hosts,
+                TimeUnit.NANOSECONDS.toMillis(after.stallNanosMax()),
+                after.overrunPackets() - before.overrunPackets());
+    }
+
+    private double await(long startNanos, DoubleSupplier limitSeconds) {
+        Queue<NetworkShape.RateChange> changes = new ArrayDeque<>(shape.changes());
+        double seconds;
+        do {
+            Pause.of(POLL);
+            while (!changes.isEmpty() && changes.element().after().toNanos() <= System.nanoTime() - startNanos) {
+                network.apply(changes.remove());
+            }
+            List<Integer> arrived = IntStream.range(1, shape.hosts().size())
+                    .filter(host -> !arrivalSeconds.containsKey(host)
+                            && distributor.copy(host).isPresent())
+                    .boxed()
+                    .toList();
+            seconds = NetworksReport.round((System.nanoTime() - startNanos) / 1e9);
+            for (int host : arrived) {
+                arrivalSeconds.put(host, seconds);
+            }
+        } while (!isComplete() && seconds < limitSeconds.getAsDouble());
+        return seconds;
+    }
+
+    private boolean isComplete() {
+        return arrivalSeconds.keySet().containsAll(shape.awaited());
+    }
+
+    private double copies(long bytes) {
+        return NetworksReport.round((double) bytes / shape.fileBytes());
+    }
+}

@@ -1,0 +1,73 @@
+package dev.banyan.bench.distribute;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.banyan.bench.live.PartFleet;
+import dev.banyan.server.CommandProcess;
+import dev.banyan.sim.NetworkShape;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@Tag("benchmark")
+class NetworksCommandTest {
+    private static CommandProcess networks(String options) throws IOException {
+        ProcessBuilder command = CommandProcess.of(("bench distribute networks " + options).split(" ", -1));
+        command.environment().put(TestNetwork.JVM_OPTIONS, TestNetwork.QUICK);
+        return CommandProcess.start(command);
+    }
+
+    @Test
+    void stopsAPeerAtItsLimit() throws Exception {
+        TestNetwork.assumeItCanBeMade();
+        try (CommandProcess command = networks("--shapes=equal --size=2MiB --contestants=star")) {
+            assertThat(command.exitCode()).as(command.err()).isZero();
+            assertThat(command.out()).containsPattern("equal, star +0.8 +over ").contains("(1 stopped)");
+        }
+    }
+
+    @Test
+    void aWrongCopyFailsTheRun() throws IOException {
+        TestNetwork.assumeItCanBeMade();
+        NetworkShape shape = NetworkShape.random(1, 2);
+        try (HostNetwork underlay = new HostNetwork(2);
+                PartFleet fleet = new PartFleet()) {
+            Path original = Files.writeString(fleet.scratch().resolve("file"), "right");
+            Path copy = Files.writeString(fleet.scratch().resolve("copy"), "wrong");
+            TimedTransfer transfer =
+                    new TimedTransfer(shape, new ShapedNetwork(shape, underlay, fleet), new Distributor() {
+                        @Override
+                        public long send(Path file) {
+                            return System.nanoTime();
+                        }
+
+                        @Override
+                        public Optional<Path> copy(int host) {
+                            return Optional.of(copy);
+                        }
+                    });
+
+            assertThatThrownBy(() -> transfer.run(original, () -> 1)).hasMessageContaining("differs from the original");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "--shapes=round, --shapes must be chosen from equal",
+        "--contestants=mixed, --baseline",
+        "--seed=7, require --random",
+        "--peer-limit=NaN, --peer-limit must be"
+    })
+    void rejectsInvalidOptions(String options, String message) throws Exception {
+        try (CommandProcess command = networks(options)) {
+            assertThat(command.exitCode()).isEqualTo(2);
+            assertThat(command.err()).contains(message);
+        }
+    }
+}
