@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param membersMax most members whose results are kept per transfer; 1..1000000
  * @param endedMax ended transfers that are remembered, so that a late announcement does not start them again
  * @param keep how long a finished transfer stays offered to late members; not negative
- * @param orphanKeep least time that a transfer goes on after its source left the roster; not negative
+ * @param orphanKeep least time that a transfer goes on after its source left the roster, and after the last progress since then; not negative
  * @param returnedKeep how long a member that was struck from the roster counts by a later report of its own; above {@code
  *     progressInterval}
  * @param lostPatience how long a member that lost its way to the root and may live is waited for; not negative

@@ -2,6 +2,7 @@ package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.Collection;
@@ -103,6 +104,22 @@ final class Lifecycle {
                                 && later.header.omitsRecipientsOf(other));
     }
 
+    /** Whether this is a rollback whose recipients may be downloading its version. It has no content, and so shows no progress of its own. */
+    boolean awaitsSupply(TransferRecord transfer) {
+        TransferHeader header = transfer.header;
+        return header.kind().isDirectory()
+                && header.fileBytes() == 0
+                && !header.kind().isRequestedCopy()
+                && transfer.results.hasOpen()
+                && transfers.view().stream()
+                        .anyMatch(other -> other.header.kind().isRequestedCopy()
+                                && versionOf(other.header).equals(versionOf(header)));
+    }
+
+    private static String versionOf(TransferHeader header) {
+        return TransferKind.Directory.of(header).directory().version();
+    }
+
     /** A member of an earlier release has ended the transfers that this one spares, so all members do. */
     void stopSparing(TransferRecord transfer, long nowNanos) {
         transfer.sparesEarlier = false;
@@ -115,13 +132,13 @@ final class Lifecycle {
      * What all have and is only still on offer to late members leaves half of the places to what is new, since no other source could make
      * room for its own. All sources see the transfers in about one order, and only those in front go: the more, the fewer places are left.
      */
-    void makeRoom() {
+    void makeRoom(long nowNanos) {
         for (KnownTransfers.Quota quota : transfers.quotas()) {
-            makeRoom(quota);
+            makeRoom(quota, nowNanos);
         }
     }
 
-    private void makeRoom(KnownTransfers.Quota quota) {
+    private void makeRoom(KnownTransfers.Quota quota, long nowNanos) {
         int most = quota.max();
         int known = transfers.count(quota);
         int offersMax = (most + 1) / 2;
@@ -134,6 +151,7 @@ final class Lifecycle {
             if (front > 0
                     && transfers.count(quota) > offersMax
                     && transfer.isOnlyOnOffer()
+                    && !transfer.isFinishingWithoutSource(nowNanos)
                     && !sparesActive(transfer)) {
                 withdraw(
                         transfer,

@@ -292,6 +292,24 @@ final class MemberResults {
         return members.size();
     }
 
+    boolean hasOpen() {
+        return open > 0;
+    }
+
+    /** The verified bytes of each member that has reported, and has neither failed nor gone. */
+    SortedMap<NodeId, Long> heldBytes(long fileBytes) {
+        SortedMap<NodeId, Long> held = new TreeMap<>();
+        members.forEach((name, known) -> {
+            MemberState state = counting(name, known).state();
+            if (state instanceof MemberState.Receiving receiving) {
+                held.put(known.node, receiving.verifiedBytes());
+            } else if (state instanceof MemberState.Verified && !known.isStruck()) {
+                held.put(known.node, fileBytes);
+            }
+        });
+        return held;
+    }
+
     /** Whether it is known what became of all members. */
     boolean isComplete() {
         return rosterCovered && open == 0;

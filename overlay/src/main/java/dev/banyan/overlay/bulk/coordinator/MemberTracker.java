@@ -159,6 +159,12 @@ final class MemberTracker {
         }
     }
 
+    /** Whether the member is in the roster, accepts connections and may have children. */
+    boolean canRelay(NodeId node) {
+        RosterMember member = members == null ? null : members.get(node);
+        return member != null && node.isDialable() && member.member().slots() > 0;
+    }
+
     /** Whether the member has left the group or is dead, by the word of the root, which this node is. */
     boolean isStruck(NodeId member) {
         NavigableMap<NodeId, RosterMember> all = members;

@@ -161,6 +161,21 @@ final class ResultReports {
         return results.open();
     }
 
+    /** Whether {@link #open} has any member. */
+    boolean hasOpen() {
+        return results.hasOpen();
+    }
+
+    /** See {@link MemberResults#heldBytes}. */
+    SortedMap<NodeId, Long> heldBytes() {
+        return results.heldBytes(header.fileBytes());
+    }
+
+    /** How much longer than the progress interval members wait between two reports. */
+    long reportDelayNanos() {
+        return extraNanos;
+    }
+
     /** At the source: whether it has all of the file and knows what became of all members, or has failed itself. */
     boolean isComplete() {
         return sourceFailure.isPresent() || (!grows && expected == null && results.isComplete());

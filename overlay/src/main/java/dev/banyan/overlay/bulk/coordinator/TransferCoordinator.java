@@ -452,7 +452,7 @@ public final class TransferCoordinator {
             update(transfer);
             transfer.dueNanos = nextWakeNanos(transfer);
         }
-        lifecycle.makeRoom();
+        lifecycle.makeRoom(nowNanos);
         leaving.update(nowNanos);
         transfers.takeChanged(nowNanos).forEach(id -> effects.add(new CoordinatorEffect.ResultsChanged(id)));
         return effects.take();
@@ -468,8 +468,10 @@ public final class TransferCoordinator {
             lifecycle.missed(transfer, silent);
         }
         transfer.checkConnectivity(nowNanos);
+        transfer.watchOrphan(nowNanos, roster::canRelay);
         transfer.endWhenKept(nowNanos);
-        if (transfer.overdue(nowNanos).isPresent() && lifecycle.sparesActive(transfer)) {
+        if (transfer.overdue(nowNanos).isPresent()
+                && (lifecycle.sparesActive(transfer) || lifecycle.awaitsSupply(transfer))) {
             transfer.prolong(nowNanos);
         }
         Optional<TransferMessage.Ended> lastWord = transfer.overdue(nowNanos);

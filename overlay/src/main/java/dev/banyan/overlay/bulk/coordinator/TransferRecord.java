@@ -52,7 +52,15 @@ final class TransferRecord {
     /** How it stands with the links to those that this node dials, partners and planned parents alike. */
     private final TreeMap<NodeId, Redial> redials = new TreeMap<>();
 
-    final PlanSchedule schedule;
+    /** Replaced when {@link #planSource} changes. */
+    PlanSchedule schedule;
+
+    /** The member from which this node, as the root, plans: the source or its stand-in. */
+    private NodeId planSource;
+
+    /** Null unless this node is the root and the source is not in its roster. Downloads have none, because their lease is reassigned. */
+    private @Nullable OrphanWatch orphan;
+
     final RouteState routes = new RouteState();
     final LinkTimeout linkTimeout;
 
@@ -163,13 +171,18 @@ final class TransferRecord {
             changed.run();
         });
         this.againWaitNanos = settings.redialMax().toNanos();
-        this.schedule = new PlanSchedule(
-                new StripePlanner(header, settings.chainReceiversMax()),
-                settings.planInterval().toNanos());
+        this.planSource = header.source();
+        this.schedule = newSchedule(header, settings);
         this.announcedSourceBelow = isSource;
         if (isSource && header.recipients().isSelection()) {
             selected.addAll(header.recipients().members());
         }
+    }
+
+    private static PlanSchedule newSchedule(TransferHeader header, CoordinatorSettings settings) {
+        return new PlanSchedule(
+                new StripePlanner(header, settings.chainReceiversMax()),
+                settings.planInterval().toNanos());
     }
 
     /** Includes this record in the coordinator's next update. */
@@ -445,6 +458,7 @@ final class TransferRecord {
     long nextWakeNanos(long nowNanos) {
         long next = Math.min(Math.min(deadlineNanos(), againNanos), results.nextWakeNanos(towardsSource(), nowNanos));
         next = sourceGoneNanos > nowNanos ? Math.min(next, sourceGoneNanos) : next;
+        next = orphan == null ? next : Math.min(next, Math.max(nowNanos, orphan.nextWakeNanos()));
         for (Map.Entry<NodeId, Redial> redial : redials.entrySet()) {
             if (dials(redial.getKey())) {
                 next = Math.min(next, redial.getValue().nextWakeNanos());
@@ -534,14 +548,34 @@ final class TransferRecord {
             return;
         }
         if (there) {
+            orphan = null;
             endNanos = TreeProtocol.NEVER;
             sourceGoneNanos = TreeProtocol.NEVER;
         } else if (endNanos == TreeProtocol.NEVER) {
             endNanos = nowNanos + settings.orphanKeep().toNanos();
+            orphan = header.isOpen() ? null : new OrphanWatch(header, results, settings, nowNanos);
             // A root that has just become one may not have heard of the source yet.
             sourceGoneNanos =
                     Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos());
         }
+    }
+
+    /** Runs the {@link OrphanWatch}, and restarts planning if a stand-in takes over or the source returns. */
+    void watchOrphan(long nowNanos, Predicate<NodeId> canRelay) {
+        NodeId from = header.source();
+        if (orphan != null) {
+            orphan.check(nowNanos, nowNanos >= sourceGoneNanos, canRelay);
+            from = orphan.standIn().orElse(from);
+        }
+        if (!from.equals(planSource)) {
+            planSource = from;
+            schedule = newSchedule(header.plannedFrom(from), settings);
+        }
+    }
+
+    /** At the root: whether recipients are still finishing the transfer without its source. */
+    boolean isFinishingWithoutSource(long nowNanos) {
+        return orphan != null && nowNanos < orphan.activeUntilNanos();
     }
 
     /** At the root: the source has left the group, or is dead. */
@@ -551,7 +585,11 @@ final class TransferRecord {
 
     /** When the transfer ends. Members go on offering a file for as long as its source would have, had it stayed. */
     private long deadlineNanos() {
-        return Math.max(prolongedUntilNanos, regularDeadlineNanos());
+        long deadline = Math.max(prolongedUntilNanos, regularDeadlineNanos());
+        if (orphan == null) {
+            return deadline;
+        }
+        return orphan.isAbandoned() ? sourceGoneNanos : Math.max(deadline, orphan.activeUntilNanos());
     }
 
     /** Postpones the end for a short time, unless the source has failed. */

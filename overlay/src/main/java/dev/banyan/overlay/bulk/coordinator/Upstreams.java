@@ -181,9 +181,10 @@ final class Upstreams {
         }
     }
 
-    private static void dial(TransferRecord transfer, Routing routing, NodeId node) {
+    /** A plan may still name an earlier incarnation of this node. */
+    private void dial(TransferRecord transfer, Routing routing, NodeId node) {
         routing.peer(node)
-                .filter(peer -> node.isDialable())
+                .filter(peer -> node.isDialable() && !node.name().equals(neighbourhood.self.name()))
                 .ifPresent(peer -> transfer.plannedParents.put(node, peer.dataAddress()));
     }
 }

@@ -9,7 +9,7 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * Where an unfinished copy lies that outlives its transfer. The names follow from {@link TransferHeader#fileKey}, so that the next
+ * Where an unfinished copy lies that outlives its transfer. The names follow from {@link #keys}, so that the next
  * transfer of the file finds what an earlier one left, and from a number, since several may be under way at a time.
  *
  * @param part the temporary file
@@ -21,19 +21,31 @@ record CopyName(Path part, Path state, Path tree, boolean wasThere) {
     /** Most copies of one file that are received into one directory at a time. */
     static final int COPIES_MAX = 8;
 
+    /**
+     * The keys of the partial copies that a transfer can resume; a new copy gets the first. Any holder can continue a supply, so its key omits
+     * the source. Releases up to 0.2.0 included it.
+     */
+    static List<String> keys(TransferHeader header) {
+        return header.kind().isRequestedCopy()
+                ? List.of(header.kind().resumeKey("/" + header.fileName(), header.fileBytes()), header.fileKey())
+                : List.of(header.fileKey());
+    }
+
     /** All names that a copy of the file may have in the directory, first those of copies that are there. */
     static List<CopyName> all(Path directory, TransferHeader header) throws StoreException {
         List<CopyName> names = new ArrayList<>();
-        for (int number = 0; number < COPIES_MAX; number++) {
-            names.add(of(directory, header, number));
+        for (String key : keys(header)) {
+            for (int number = 0; number < COPIES_MAX; number++) {
+                names.add(of(directory, header, key, number));
+            }
         }
         names.sort(Comparator.comparing(CopyName::wasThere).reversed());
         return names;
     }
 
     /** @param number below {@link #COPIES_MAX} */
-    static CopyName of(Path directory, TransferHeader header, int number) throws StoreException {
-        String token = Digests.token(header.fileKey() + "/" + number);
+    static CopyName of(Path directory, TransferHeader header, String key, int number) throws StoreException {
+        String token = Digests.token(key + "/" + number);
         Path part = SafeName.temporary(directory, StoredName.of(header), token, SafeName.PART);
         Path state = SafeName.temporary(directory, StoredName.of(header), token, SafeName.STATE);
         Path tree = SafeName.temporary(directory, StoredName.of(header), token, SafeName.TREE);

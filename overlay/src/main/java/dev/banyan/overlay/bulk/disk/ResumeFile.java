@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * What is in an unfinished copy, in a file of fixed layout beside it, for a later life of this node or a later transfer of the file:
  *
  * <pre>
- * identity   magic, u32 version, SHA-256 of {@link TransferHeader#fileKey}, u32 chunk size; 64 bytes in all
+ * identity   magic, u32 version, SHA-256 of one of {@link CopyName#keys}, u32 chunk size; 64 bytes in all
  * claims     one byte per chunk, 1 = written; a byte, so that two threads never share one
  * pages      per page its digests as they travel and a SHA-256 over the whole header, page number and digests
  * </pre>
@@ -49,7 +49,7 @@ final class ResumeFile {
     private final Path path;
     private final TransferHeader header;
     private final ResumeLayout layout;
-    private final byte[] keyDigest;
+    private final List<byte[]> keyDigests;
     private final byte[] headerDigest;
     private final FileChannel channel;
     private final BitSet claimed = new BitSet();
@@ -60,7 +60,9 @@ final class ResumeFile {
         this.path = path;
         this.header = header;
         this.layout = ResumeLayout.of(header);
-        this.keyDigest = Digests.ofAll(List.of(header.fileKey().getBytes(StandardCharsets.UTF_8)));
+        this.keyDigests = CopyName.keys(header).stream()
+                .map(key -> Digests.ofAll(List.of(key.getBytes(StandardCharsets.UTF_8))))
+                .toList();
         this.headerDigest = digestOf(header);
         this.channel = channel;
     }
@@ -93,7 +95,7 @@ final class ResumeFile {
         if (version != layout.version()) {
             return Optional.of("its state file has version " + version + ", expected " + layout.version());
         }
-        if (!Arrays.equals(found, KEY_AT, CHUNK_BYTES_AT, keyDigest, 0, keyDigest.length)) {
+        if (keyDigests.stream().noneMatch(key -> Arrays.equals(found, KEY_AT, CHUNK_BYTES_AT, key, 0, key.length))) {
             return Optional.of("its state file belongs to another file");
         }
         return writtenLayout(found).isPresent() ? Optional.empty() : Optional.of("its state file is corrupt");
@@ -225,7 +227,7 @@ final class ResumeFile {
         return ByteBuffer.allocate(ResumeLayout.IDENTITY_BYTES)
                 .put(MAGIC)
                 .putInt(layout.version())
-                .put(keyDigest)
+                .put(keyDigests.get(0))
                 .putInt(header.chunkBytes())
                 .array();
     }

@@ -119,6 +119,12 @@ public record TransferHeader(
         return new TransferHeader(id, source, fileName, fileBytes, metadata, bytes, stripes, recipients, kind);
     }
 
+    /** This header as if another member were the source. Only for planning, because it has another ID. */
+    public TransferHeader plannedFrom(NodeId member) {
+        TransferId other = new TransferId(member.name(), member.incarnation(), id.number());
+        return new TransferHeader(other, member, fileName, fileBytes, metadata, chunkBytes, stripes, recipients, kind);
+    }
+
     /** This header with other recipients. */
     public TransferHeader to(RecipientSet others) {
         return new TransferHeader(id, source, fileName, fileBytes, metadata, chunkBytes, stripes, others, kind);

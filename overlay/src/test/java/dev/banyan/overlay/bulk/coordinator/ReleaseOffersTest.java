@@ -13,9 +13,12 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** How long releases stay on offer, and which of two ends the other. In these tests {@code keep} is 10 s and {@code orphan-keep} 5 s. */
 class ReleaseOffersTest extends OneDirectory {
@@ -74,10 +77,55 @@ class ReleaseOffersTest extends OneDirectory {
         from(CHILD, announce(header, true));
         detached(BUILD, TreeEvent.Departure.GONE);
 
-        after(4_000);
+        after(1_000);
         assertThat(sentTo(CHILD)).doesNotContain(end);
         after(1_000);
         assertThat(sentTo(CHILD)).contains(end);
+    }
+
+    private static TransferHeader supply(NodeId holder) {
+        TransferHeader release = release(holder, "app@0", 1, CHILD.name(), X.name());
+        return release.as(
+                "app@0",
+                new TransferKind.Supply(TransferKind.Directory.of(release).directory()));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, false", "9, true", "10, false"})
+    void aSupplyWithoutItsSourceEndsOnlyIfTheMostAdvancedRecipientIsStuck(long otherBytes, boolean ends) {
+        TransferHeader header = supply(BUILD);
+        neighbours();
+        membersAttached(members(SELF, CHILD, X));
+        from(CHILD, announce(header, false));
+        from(CHILD, results(header.id(), false, new ResultEntry(X, 1, new MemberState.Receiving(otherBytes))));
+
+        List<TransferMessage.Ended> ended = new ArrayList<>();
+        for (int bytes = 1; bytes <= 8; bytes++) {
+            from(CHILD, results(header.id(), false, new ResultEntry(CHILD, bytes, new MemberState.Receiving(bytes))));
+            ended.addAll(after(2_000).sentTo(CHILD, TransferMessage.Ended.class));
+        }
+
+        assertThat(ended).hasSize(ends ? 1 : 0);
+    }
+
+    @Test
+    void aRollbackOutlastsItsSourceWhileItsVersionIsBeingSupplied() {
+        TransferHeader rollback = Fixtures.header(BUILD, 0)
+                .as(
+                        "app",
+                        new TransferKind.Rollback(
+                                DirectoryHeader.of("0".repeat(64), 0, 0, false), 1, Optional.empty()));
+        neighbours();
+        membersAttached(members(SELF, BUILD, X));
+        from(CHILD, announce(rollback, true));
+        from(CHILD, announce(supply(X), true));
+        detached(BUILD, TreeEvent.Departure.GONE);
+
+        after(60_000);
+        assertThat(running).containsKey(rollback.id());
+        from(CHILD, new TransferMessage.Ended(supply(X).id(), "finished", false));
+        after(LOST_PATIENCE.toMillis());
+        assertThat(running).doesNotContainKey(rollback.id());
     }
 
     @Test

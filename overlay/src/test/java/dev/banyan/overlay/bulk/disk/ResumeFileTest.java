@@ -368,8 +368,12 @@ class ResumeFileTest {
         IncomingFile next = open(before, small);
         finished.close();
         IncomingFile third = open(before, small);
-        assertThat(CopyName.of(before, small, 0).part()).as("that of the next").exists();
-        assertThat(CopyName.of(before, small, 1).part()).as("that of the third").exists();
+        assertThat(CopyName.of(before, small, small.fileKey(), 0).part())
+                .as("that of the next")
+                .exists();
+        assertThat(CopyName.of(before, small, small.fileKey(), 1).part())
+                .as("that of the third")
+                .exists();
         next.discard();
         third.discard();
         assertThat(files(before)).extracting(Path::getFileName).containsExactly(Path.of("small"));
@@ -384,7 +388,7 @@ class ResumeFileTest {
         assertThatThrownBy(() -> open(directory, huge)).hasMessageContaining("disk full");
         assertThat(names()).as("nothing is left of what has no room").noneMatch(name -> name.startsWith(".huge"));
 
-        CopyName name = CopyName.of(directory, huge, 0);
+        CopyName name = CopyName.of(directory, huge, huge.fileKey(), 0);
         Files.createFile(name.part());
         ResumeFile claims = ResumeFile.open(name.state(), huge, FileOpener.SYSTEM);
         claims.reset();
@@ -422,7 +426,7 @@ class ResumeFileTest {
                 RecipientSet.ALL,
                 new TransferKind.Piped(most, 0));
         IncomingFile store = open(before, stream);
-        Path state = CopyName.of(before, stream, 0).state();
+        Path state = CopyName.of(before, stream, stream.fileKey(), 0).state();
         assertThat(state).hasSize(IDENTITY_BYTES);
         for (int index : new int[] {0, 1, 3}) {
             store.write((long) index * CHUNK_BYTES, chunk(index));
@@ -484,11 +488,11 @@ class ResumeFileTest {
     }
 
     private Path part() throws StoreException {
-        return CopyName.of(directory, HEADER, 0).part();
+        return CopyName.of(directory, HEADER, HEADER.fileKey(), 0).part();
     }
 
     private Path state() throws StoreException {
-        return CopyName.of(directory, HEADER, 0).state();
+        return CopyName.of(directory, HEADER, HEADER.fileKey(), 0).state();
     }
 
     private List<String> names() throws IOException {

@@ -123,9 +123,9 @@ class DeployRecoveryTest {
         try (DeployCluster cluster = new DeployCluster(root)) {
             // The root neither has nor needs the version, and would offer a send for 10 minutes.
             cluster.nodes.stop(DeployCluster.ISSUER);
-            cluster.nodes.start(DeployCluster.ISSUER, "banyan.tree.root-preference=50", "banyan.bulk.orphan-keep=1s");
+            cluster.nodes.start(DeployCluster.ISSUER, "banyan.tree.root-preference=50");
             cluster.addDeployer();
-            cluster.add("web-1", "banyan.bulk.source-limit=100kbit");
+            cluster.add("web-1", "banyan.bulk.source-limit=2mbit");
             cluster.awaitMembers("ci", 3);
             Path build = cluster.build("shop", "1");
             byte[] data = new byte[4 << 20];
@@ -136,12 +136,14 @@ class DeployRecoveryTest {
 
             Group recipient = cluster.add("web-2");
             await().until(() -> recipient.transfers().stream()
-                    .anyMatch(transfer -> transfer.source().equals("web-1")));
+                    .anyMatch(transfer -> transfer.source().equals("web-1") && transfer.verifiedBytes() > 300_000));
             cluster.nodes.stop("web-1");
             cluster.nodes.start("ci");
 
             awaitHookRuns(cluster, "web-2", "1");
             assertThat(cluster.received("web-2", "shop/data")).hasBinaryContent(data);
+            assertThat(recipient.transfers())
+                    .anyMatch(transfer -> transfer.source().equals("ci") && transfer.resumedBytes() > 0);
         }
     }
 
