@@ -9,6 +9,7 @@ import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -54,6 +55,10 @@ final class BulkLinkPorts {
     /** The most received bytes of one link that may wait to be processed. */
     long inboxLimitBytes() {
         return inboxLimitBytes;
+    }
+
+    Collection<BulkLinkPort> all() {
+        return ports.values();
     }
 
     int count() {

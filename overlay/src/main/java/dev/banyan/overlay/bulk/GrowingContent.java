@@ -29,6 +29,11 @@ final class GrowingContent {
         notifyIfReady();
     }
 
+    /** Whether the core waits for content that has not arrived. */
+    boolean awaitsInput() {
+        return awaitedPage != NONE;
+    }
+
     /** @param onFailure receives the reason and whether to keep the partial copy, on the event loop */
     DownloadWriter.Listener downloadListener(BiConsumer<String, Boolean> onFailure) {
         return new DownloadWriter.Listener() {

@@ -64,15 +64,18 @@ final class ProgressPublisher {
 
     /** Publishes a snapshot now. */
     void publish() {
-        wiring.listener()
-                .snapshot(meter.snapshot(
-                        wiring.nanoClock().getAsLong(),
-                        core.memberState(),
-                        knownBytes.getAsLong(),
-                        core.isGrowing(),
-                        core.stats(),
-                        links.count(),
-                        memory.hotBytes()));
+        wiring.listener().snapshot(snapshot());
+    }
+
+    TransferSnapshot snapshot() {
+        return meter.snapshot(
+                wiring.nanoClock().getAsLong(),
+                core.memberState(),
+                knownBytes.getAsLong(),
+                core.isGrowing(),
+                core.stats(),
+                links.count(),
+                memory.hotBytes());
     }
 
     /** Cancels the scheduled snapshot. */

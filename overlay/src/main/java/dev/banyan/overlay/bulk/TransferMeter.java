@@ -75,6 +75,10 @@ final class TransferMeter {
         crossSiteReceivedBytes += port.isRemote() ? wireBytes : 0;
     }
 
+    long peakSentBytesPerSecond() {
+        return (long) sentRate.peakPerSecond;
+    }
+
     void malformed() {
         malformedFrames++;
     }
@@ -125,6 +129,7 @@ final class TransferMeter {
         private long atNanos;
         private long count;
         private double perSecond;
+        private double peakPerSecond;
 
         double update(long nowNanos, long newCount) {
             double seconds = (nowNanos - atNanos) / 1e9;
@@ -135,6 +140,7 @@ final class TransferMeter {
             } else {
                 double weight = 1 - Math.exp(-seconds / RATE_SPAN_SECONDS);
                 perSecond += weight * ((newCount - count) / seconds - perSecond);
+                peakPerSecond = Math.max(peakPerSecond, perSecond);
             }
             atNanos = nowNanos;
             count = newCount;

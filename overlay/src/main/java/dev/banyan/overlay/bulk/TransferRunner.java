@@ -13,6 +13,7 @@ import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.LinkListener;
+import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.pacing.Pacer;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -84,6 +85,7 @@ public final class TransferRunner {
     private final ProgressPublisher progress;
     private final GrowingContent growing;
     private final Recovery recovery;
+    private final TransferSampler sampler;
     private final TransferEffectRunner effects;
     /** Replaces the reception of the file in a dry run; otherwise null. */
     private @Nullable DryRunReceiver dryRun;
@@ -120,6 +122,7 @@ public final class TransferRunner {
         links = new BulkLinkPorts(parts, intake, sender, core.windowBytes());
         progress = new ProgressPublisher(parts, core, links, memory, knownBytes);
         growing = new GrowingContent(parts, progress);
+        sampler = new TransferSampler(parts, links, growing, progress::snapshot);
         recovery = new Recovery(parts, core::lacks);
         effects = new TransferEffectRunner(this, parts, links, intake, recovery, sender, growing, progress);
     }
@@ -314,6 +317,12 @@ public final class TransferRunner {
     /** The response to {@link TransferListener#slotWanted}. */
     public void slotGranted(boolean inbound, SiteSlot slot) {
         driver.submit((core, now) -> core.slotGranted(now, inbound, slot));
+        driver.execute(() -> sampler.slotGranted(inbound, slot));
+    }
+
+    /** Observes the transfer for a second, and calls back on its event loop unless that shuts down. */
+    public void sample(LinkService service, Consumer<TransferSample> done) {
+        driver.execute(() -> sampler.sample(service).thenAccept(done));
     }
 
     /** Closes the open links to a peer. */

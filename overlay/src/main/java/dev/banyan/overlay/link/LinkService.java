@@ -143,6 +143,16 @@ public final class LinkService implements AutoCloseable {
         return runtime.uplink().rate();
     }
 
+    /** Whether a link is waiting for the limit of the uplink. Any thread. */
+    public boolean isUpLimitReached() {
+        return runtime.uplink().isThrottling();
+    }
+
+    /** Whether a link is waiting for the limit of the downlink. Any thread. */
+    public boolean isDownLimitReached() {
+        return runtime.downLimit().isThrottling();
+    }
+
     /** The current limit of the downlink; 0 for no limit. Any thread. */
     public long downLimitBitsPerSecond() {
         return runtime.downLimit().getReadLimit() * Byte.SIZE;

@@ -44,6 +44,7 @@ import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topicstore.DurableTopics;
+import dev.banyan.overlay.transfers.Bottleneck;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import dev.banyan.tree.config.NonBlockingThread;
@@ -417,6 +418,11 @@ public final class GroupMember implements Group {
     public CompletionStage<TransferTraffic> traffic(String transferId) {
         return Callbacks.handOver(
                 features.traffic.get().ask(transferId, sites()).thenApply(SurveyedTraffic::traffic));
+    }
+
+    /** See {@link BottleneckSurvey#find}. */
+    public CompletionStage<Optional<Bottleneck>> bottleneck(String transferId) {
+        return Callbacks.handOver(features.bottlenecks.get().find(TrafficSurvey.parse(transferId)));
     }
 
     /** As {@link #traffic}, with the sites of the recipients. */

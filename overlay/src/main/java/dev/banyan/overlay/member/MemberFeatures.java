@@ -19,6 +19,7 @@ import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topicstore.DurableTopics;
+import dev.banyan.overlay.transfers.BottleneckSurvey;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import java.nio.file.Path;
@@ -45,6 +46,7 @@ final class MemberFeatures {
     final Surveys surveys;
     final MemberSites sites;
     final Lazy<TrafficSurvey> traffic;
+    final Lazy<BottleneckSurvey> bottlenecks;
     final Topics topics;
     final InterruptionWatch interruptions;
     final DurableTopics durableTopics;
@@ -106,6 +108,12 @@ final class MemberFeatures {
                 history.get(),
                 () -> members.all().size(),
                 () -> host.self().incarnation()));
+        this.bottlenecks = new Lazy<>(() -> new BottleneckSurvey(
+                host.self().name(),
+                state.questions(),
+                history.get(),
+                members::names,
+                id -> session().features().sample(id)));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
         this.deployments = new Lazy<>(this::startDeployments);
@@ -140,6 +148,7 @@ final class MemberFeatures {
         queries.startOnQuery(QueryService.RESERVED + "image-", deployments);
         queries.startOnQuery(QueryService.RESERVED + "release", releases);
         queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
+        queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
         queries.respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
         queries.respondTo(
                 Patches.REPEAT, query -> session().features().patches().repeat(query));

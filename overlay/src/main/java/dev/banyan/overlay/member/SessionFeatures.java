@@ -1,5 +1,7 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.bulk.TransferSample;
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.fetch.Fetches;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupFeatures;
@@ -8,6 +10,8 @@ import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.patch.Patches;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.transfers.FileSender;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.function.LongSupplier;
 
 /** The features that are created anew for each session of a group. */
@@ -52,5 +56,11 @@ public final class SessionFeatures implements GroupFeatures {
             core.upLimited(now, upBitsPerSecond.getAsLong());
             core.crossSiteLimited(now, crossSiteBitsPerSecond.getAsLong());
         }));
+    }
+
+    CompletionStage<TransferSample> sample(TransferId id) {
+        return parts.ifStarted()
+                .map(started -> started.transfers().sample(id))
+                .orElseGet(() -> CompletableFuture.completedStage(TransferSample.NONE));
     }
 }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.PatchSupplier;
 import dev.banyan.overlay.bulk.SourceCheck;
 import dev.banyan.overlay.bulk.TransferListener;
 import dev.banyan.overlay.bulk.TransferRunner;
+import dev.banyan.overlay.bulk.TransferSample;
 import dev.banyan.overlay.bulk.TransferSnapshot;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.InlineContent;
@@ -46,6 +47,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,6 +136,20 @@ public final class GroupTransfers implements TransferFeature, Announcer {
     private void abandon(Sending send, String reason) {
         send.abandon(wiring.factory());
         send.transfer().fail(reason);
+    }
+
+    /** Samples a transfer; {@link TransferSample#NONE} if it does not run here. Never completes if the session ends first. Any thread. */
+    public CompletionStage<TransferSample> sample(TransferId id) {
+        CompletableFuture<TransferSample> sample = new CompletableFuture<>();
+        group.later(() -> {
+            Run run = running.get(id);
+            if (run == null) {
+                sample.complete(TransferSample.NONE);
+            } else {
+                run.runner().sample(group.host().links(), sample::complete);
+            }
+        });
+        return sample;
     }
 
     // ---- tree links

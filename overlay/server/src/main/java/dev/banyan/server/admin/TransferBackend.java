@@ -5,6 +5,7 @@ import dev.banyan.overlay.FetchedContent;
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
@@ -97,4 +98,7 @@ public interface TransferBackend {
 
     /** Asks the members from whom they have received a transfer's content. */
     CompletionStage<TransferLinks> links(String id);
+
+    /** Measures what holds back the slowest recipient, or this node if it is not the source. */
+    CompletionStage<BottleneckReport> bottleneck(String id);
 }

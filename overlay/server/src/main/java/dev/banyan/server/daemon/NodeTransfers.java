@@ -14,6 +14,7 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.server.admin.TransferBackend;
+import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.CrossSite;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.SendReport;
@@ -44,6 +45,11 @@ final class NodeTransfers implements TransferBackend {
         this.group = group;
         this.sent = new SubmittedTransfers(
                 nodeName, group, node.settings().group().directory().endedMax());
+    }
+
+    @Override
+    public CompletionStage<BottleneckReport> bottleneck(String id) {
+        return group.bottleneck(id).thenApply(BottleneckReport::of);
     }
 
     @Override
@@ -108,7 +114,8 @@ final class NodeTransfers implements TransferBackend {
                                                 r.hook().map(HookLine::of).orElse(null)))
                                         .toList()
                                 : List.of(self(status)),
-                        CrossSite.ifSeveral(group.sites())));
+                        CrossSite.ifSeveral(group.sites()),
+                        null));
     }
 
     private TransferMembers.Member self(TransferStatus status) {

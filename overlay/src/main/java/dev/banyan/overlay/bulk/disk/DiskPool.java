@@ -53,7 +53,7 @@ public final class DiskPool implements AutoCloseable {
                 TimeUnit.SECONDS,
                 queue,
                 task -> {
-                    Thread thread = new Thread(task, name + number.getAndIncrement());
+                    Thread thread = new Thread(() -> CpuDemand.runDiskThread(task), name + number.getAndIncrement());
                     thread.setDaemon(true);
                     return thread;
                 },

@@ -1,11 +1,13 @@
 package dev.banyan.overlay.link.pacing;
 
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.EventLoopGroup;
 import io.netty.handler.traffic.GlobalTrafficShapingHandler;
 import io.netty.handler.traffic.TrafficCounter;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What all bulk links of a node take together, if that is limited: a link that has brought too much is not read for a while, and its
@@ -16,6 +18,7 @@ public final class DownLimit extends GlobalTrafficShapingHandler {
     private static final int BITS_PER_BYTE = 8;
 
     private final EventLoopGroup loops;
+    private volatile @Nullable Channel lastPaused;
 
     /** @param bitsPerSecond 0 for no limit */
     public DownLimit(EventLoopGroup loops, long bitsPerSecond) {
@@ -35,6 +38,20 @@ public final class DownLimit extends GlobalTrafficShapingHandler {
         trafficCounter = new TrafficCounter(this, loops, former.name(), former.checkInterval());
         trafficCounter.start();
         setReadLimit(bytesPerSecond(bitsPerSecond));
+    }
+
+    /** Whether this limit is pausing the reads of a link. Any thread. */
+    public boolean isThrottling() {
+        Channel channel = lastPaused;
+        return channel != null && channel.isActive() && !channel.config().isAutoRead();
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) throws Exception {
+        super.channelRead(context, message);
+        if (!context.channel().config().isAutoRead()) {
+            lastPaused = context.channel();
+        }
     }
 
     @Override

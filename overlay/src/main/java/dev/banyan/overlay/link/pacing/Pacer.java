@@ -24,6 +24,7 @@ public final class Pacer {
     private final Alarm wake;
     private final AtomicLong passedBytes = new AtomicLong();
     private volatile long bitsPerSecond;
+    private volatile boolean throttling;
     private boolean granting;
 
     public Pacer(EventLoop loop, LongSupplier nanoClock, long bitsPerSecond, long burstNanos) {
@@ -37,6 +38,11 @@ public final class Pacer {
     /** Bits per second; 0 for no limit. */
     public long rate() {
         return bitsPerSecond;
+    }
+
+    /** Whether a link is waiting for this limit. Any thread. */
+    public boolean isThrottling() {
+        return throttling;
     }
 
     /**
@@ -89,6 +95,7 @@ public final class Pacer {
         granting = false;
         long now = nanoClock.getAsLong();
         long wait = core.waitNanos(now);
+        throttling = wait >= 0;
         if (wait >= 0) {
             wake.at(now + wait);
         }

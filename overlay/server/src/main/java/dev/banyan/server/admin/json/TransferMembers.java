@@ -10,11 +10,13 @@ import org.jspecify.annotations.Nullable;
  * @param transfer its state on this node
  * @param members on the source, all recipients sorted by name; on any other node, only that node
  * @param crossSite null unless the group has several sites
+ * @param bottleneck set only by {@code transfers show}, while a member is receiving
  */
 public record TransferMembers(
         TransferReport transfer,
         List<Member> members,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CrossSite crossSite) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable CrossSite crossSite,
+        @JsonInclude(JsonInclude.Include.NON_NULL) BottleneckReport.@Nullable Finding bottleneck) {
     public TransferMembers {
         members = List.copyOf(members);
     }

@@ -35,7 +35,8 @@ final class AdminPaths {
             "/v1/transfers",
             TRANSFER,
             TRANSFER + "/members",
-            TRANSFER + "/links");
+            TRANSFER + "/links",
+            TRANSFER + "/bottleneck");
 
     /** GET, with the admin token. */
     static final List<String> STREAMS = List.of(

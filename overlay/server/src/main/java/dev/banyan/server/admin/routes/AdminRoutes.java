@@ -214,7 +214,12 @@ final class AdminRoutes extends AllDirectives {
                         parts -> get(() -> withoutParameters(() -> members(TransferPath.id(parts))))),
                 path(
                         segment("v1").slash("transfers").slash(segments(3)).slash("links"),
-                        parts -> get(() -> withoutParameters(() -> links(TransferPath.id(parts))))));
+                        parts -> get(() ->
+                                withoutParameters(() -> survey(TransferPath.id(parts), backend.transfers()::links)))),
+                path(
+                        segment("v1").slash("transfers").slash(segments(3)).slash("bottleneck"),
+                        parts -> get(() -> withoutParameters(
+                                () -> survey(TransferPath.id(parts), backend.transfers()::bottleneck)))));
     }
 
     private Route values() {
@@ -444,10 +449,8 @@ final class AdminRoutes extends AllDirectives {
                 backend.revoke(RequestReader.read(body, RevokeRequest.class).record()));
     }
 
-    private Route links(String id) {
-        return backend.transfers().members(id).isEmpty()
-                ? members(id)
-                : report(backend.transfers().links(id));
+    private <T> Route survey(String id, Function<String, CompletionStage<T>> ask) {
+        return backend.transfers().members(id).isEmpty() ? members(id) : report(ask.apply(id));
     }
 
     private Route cancel(String id, byte[] body) {

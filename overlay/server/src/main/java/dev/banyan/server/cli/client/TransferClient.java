@@ -1,6 +1,7 @@
 package dev.banyan.server.cli.client;
 
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.ReleasesReport;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.TransferLinks;
@@ -53,6 +54,11 @@ public final class TransferClient {
     /** Returns the progress of each recipient, as far as the node knows it. */
     public TransferMembers recipients(String id) {
         return connection.get("/v1/transfers/" + id + "/members", TransferMembers.class);
+    }
+
+    /** Measures what limits the transfer, which takes a few seconds. */
+    public BottleneckReport bottleneck(String id) {
+        return connection.get("/v1/transfers/" + id + "/bottleneck", BottleneckReport.class);
     }
 
     /** Asks the members over which links the content has flowed. */

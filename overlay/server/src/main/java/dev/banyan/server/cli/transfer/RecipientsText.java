@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.transfer;
 
+import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.TransferMembers;
 import dev.banyan.server.admin.json.TransferMembers.Member;
 import dev.banyan.server.admin.json.TransferReport;
@@ -27,6 +28,11 @@ final class RecipientsText {
                 2));
         CrossSiteText.of(found.crossSite()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
         SavingsText.of(transfer.savings()).ifPresent(text -> lines.addAll(Wrapping.lines("  " + text, width, 4)));
+        BottleneckReport.Finding bottleneck = found.bottleneck();
+        if (bottleneck != null) {
+            String slowest = transfer.receivers() == null ? "" : "slowest: " + bottleneck.member() + "; ";
+            lines.addAll(Wrapping.lines("  " + slowest + "bottleneck: " + bottleneck.description(), width, 4));
+        }
         Table table = new Table().name("").text("", 0).figure("", 0).text("", 1);
         List<Member> members = new ArrayList<>(found.members());
         if (listing.shortens(members.size())) {

@@ -1,8 +1,11 @@
 package dev.banyan.server.cli.transfer;
 
+import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.TransferMembers;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.text.Listing;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -14,7 +17,8 @@ import picocli.CommandLine.ParentCommand;
         description = {
             "Show each recipient's progress in a transfer.",
             "Works during and after the transfer. Run this on the source; any other node knows only its"
-                    + " own progress. In a group with several sites, any node also shows the bytes between them."
+                    + " own progress. In a group with several sites, any node also shows the bytes between them.",
+            "For a running transfer, it measures for a few seconds what holds back the slowest recipient."
         },
         footer = {"banyan transfers show node-1/1700000000000/3"})
 final class TransferShowCommand implements Runnable {
@@ -46,15 +50,25 @@ final class TransferShowCommand implements Runnable {
     @Override
     public void run() {
         TransferMembers found = parent.client().recipients(id);
-        if (found.crossSite() != null) {
-            found = new TransferMembers(
-                    found.transfer(), found.members(), parent.client().links(id).crossSite());
-        }
+        found = new TransferMembers(
+                found.transfer(),
+                found.members(),
+                found.crossSite() == null ? null : parent.client().links(id).crossSite(),
+                found.transfer().outcome() == null ? bottleneck() : null);
         if (json) {
             console.printJson(found);
         } else {
             RecipientsText.of(found, console.resultColumns(), new Listing(console.outIsTerminal() && !all))
                     .forEach(console::print);
+        }
+    }
+
+    private BottleneckReport.@Nullable Finding bottleneck() {
+        try {
+            return parent.client().bottleneck(id).bottleneck();
+        } catch (CommandFailedException unavailable) {
+            // A node of an earlier release cannot measure it, but its progress report is still valid.
+            return null;
         }
     }
 }

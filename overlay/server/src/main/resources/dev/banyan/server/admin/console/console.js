@@ -223,6 +223,7 @@ function open({ readOnly }) {
     const treeMillis = () => Math.min(TREE_MILLIS[1], Math.max(TREE_MILLIS[0], group.members.size * TREE_MILLIS_PER_MEMBER));
     repeat(() => report(showTree()), treeMillis);
     repeat(() => report(showLinks()), treeMillis);
+    repeat(() => transfers.measure(), () => Math.max(VIEW_MILLIS, treeMillis()));
     repeat(() => report(showStatus()), () => STATUS_MILLIS);
     repeat(() => report(showFiles()), () => FILES_MILLIS);
     repeat(() => (shown === transfers ? Promise.resolve() : report(shown.poll())), () => VIEW_MILLIS);

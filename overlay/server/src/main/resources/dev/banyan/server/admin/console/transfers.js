@@ -63,6 +63,8 @@ export class TransfersView {
     title = "Transfers";
     #open = new Set();
     #members = new Map();
+    /** The last measurement, with the ID of its transfer. */
+    #measured = null;
     /** The ID of the transfer that was opened last and is still open; null if there is none. */
     selected = null;
 
@@ -89,6 +91,18 @@ export class TransfersView {
         say(this.older, transfers.length > SHOWN_MAX ? `and ${transfers.length - SHOWN_MAX} older transfers` : "");
         list(this.items, transfers.slice(0, SHOWN_MAX), (t) => t.id, (t) => this.#create(t), (item, t) => this.#update(item, t));
         return [...this.#members.values()].filter(({ transfer }) => runs(transfer) && isOwn(transfer));
+    }
+
+    /** Measures what limits the selected transfer. That takes seconds, so it is not part of poll(). */
+    async measure() {
+        const id = this.selected;
+        this.#measured = id === null ? null : { id, ...(await ask(`/v1/transfers/${id}/bottleneck`).catch(() => null)) };
+    }
+
+    #bottleneck(transfer) {
+        const found = runs(transfer) && this.#measured?.id === transfer.id && this.#measured.bottleneck;
+        if (!found) return [];
+        return [...(isOwn(transfer) ? [`slowest: ${found.member}`] : []), `bottleneck: ${found.description}`];
     }
 
     #create({ id }) {
@@ -149,7 +163,7 @@ export class TransfersView {
         state.className = `state${["PARTIAL", "FAILED"].includes(transfer.outcome) || hasFailedHook(transfer) ? " bad" : ""}`;
         const [about, members, orders] = more.children;
         const limit = transfer.limitBitsPerSecond ? `, at most ${format.bitRate(transfer.limitBitsPerSecond)} per node` : "";
-        say(about, [`from ${transfer.source}${limit}${transfer.detail ? `: ${transfer.detail}` : ""}`, ...saved(transfer)].join("; "));
+        say(about, [`from ${transfer.source}${limit}${transfer.detail ? `: ${transfer.detail}` : ""}`, ...this.#bottleneck(transfer), ...saved(transfer)].join("; "));
         if (orders) orders.hidden = !isOwn(transfer) || !runs(transfer);
         if (!more.hidden) this.#updateMembers(members, this.#members.get(transfer.id));
     }

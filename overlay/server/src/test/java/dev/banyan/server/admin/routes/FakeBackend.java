@@ -34,10 +34,12 @@ import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topic.TopicSettings;
+import dev.banyan.overlay.transfers.Bottleneck;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.TransferBackend;
+import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -128,7 +130,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
             null,
             null);
     static final TransferMembers MEMBERS = new TransferMembers(
-            TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)), null);
+            TRANSFER, List.of(new TransferMembers.Member("node-3", "RECEIVING", 500, "", null)), null, null);
     static final JournalEntry ENTRY = new JournalEntry(
             "2024-01-01T12:00:01.123Z",
             "PARENT_CHANGED",
@@ -571,6 +573,12 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     @Override
     public Map<String, String> sites() {
         return Map.of();
+    }
+
+    @Override
+    public CompletionStage<BottleneckReport> bottleneck(String id) {
+        return CompletableFuture.completedFuture(BottleneckReport.of(
+                Optional.of(new Bottleneck("node-3", Bottleneck.Cause.LINK, "node-1", "node-3", ""))));
     }
 
     @Override

@@ -117,6 +117,23 @@ class TransfersCommandTest extends AdminCommandTest {
     }
 
     @Test
+    void showsTheBottleneckOfARunningTransferIfTheNodeCanMeasureIt() {
+        String path = "GET /v1/transfers/node-1/17/1/";
+        admin.answers(
+                path + "members", 200, "{\"transfer\":" + COMPLETE.replace("\"PARTIAL\"", "null") + ",\"members\":[]}");
+        assertThat(run("transfers", "show", "node-1/17/1")).isEqualTo(ExitCode.OK);
+        assertThat(recorded.out()).doesNotContain("bottleneck");
+
+        admin.answers(
+                path + "bottleneck",
+                200,
+                "{\"bottleneck\":{\"member\":\"b\",\"cause\":\"DISK\",\"node\":\"b\",\"peer\":\"\",\"limit\":\"\","
+                        + "\"description\":\"the disk of b\"}}");
+        assertThat(run("transfers", "show", "node-1/17/1")).isEqualTo(ExitCode.OK);
+        assertThat(recorded.out()).contains("  slowest: b; bottleneck: the disk of b\n");
+    }
+
+    @Test
     void aRecipientShowsOnlyItselfAndNamesTheSource() {
         admin.answers(
                 "GET /v1/transfers/node-22/17/1/members",

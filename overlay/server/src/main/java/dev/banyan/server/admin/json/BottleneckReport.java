@@ -1,0 +1,27 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.overlay.transfers.Bottleneck;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What limits a transfer.
+ *
+ * @param bottleneck null if no member is known to be receiving
+ */
+public record BottleneckReport(@Nullable Finding bottleneck) {
+    /** The components and the description of a {@link Bottleneck}. */
+    public record Finding(String member, String cause, String node, String peer, String limit, String description) {}
+
+    /** Returns the report for the result of a search. */
+    public static BottleneckReport of(Optional<Bottleneck> result) {
+        return new BottleneckReport(result.map(found -> new Finding(
+                        found.member(),
+                        found.cause().name(),
+                        found.node(),
+                        found.peer(),
+                        found.limit(),
+                        found.description()))
+                .orElse(null));
+    }
+}

@@ -1,0 +1,198 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.CpuDemand;
+import dev.banyan.overlay.bulk.transfer.SiteSlot;
+import dev.banyan.overlay.link.Link;
+import dev.banyan.overlay.link.LinkService;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
+
+/** Takes {@link TransferSample}s on demand, by polling, so that chunks cost nothing extra. Used on the transfer's event loop only. */
+final class TransferSampler {
+    private static final long WINDOW_NANOS = 1_000_000_000;
+
+    /** Prime, so that polls do not lock onto the timers of the pacers. */
+    private static final long POLL_MILLIS = 23;
+
+    /** The share of the window in which a link, a limit or the input must delay data. */
+    private static final double MOSTLY = 0.5;
+
+    /** The share of the window from which the event loop or the disk queue is saturated. */
+    private static final double SATURATED = 0.85;
+
+    private static final String CROSS_SITE_LIMIT = "banyan.bulk.cross-site-limit";
+    private static final String DOWN_LIMIT = "banyan.link.down-limit";
+
+    private final TransferParts parts;
+    private final BulkLinkPorts ports;
+    private final GrowingContent growing;
+    private final Supplier<TransferSnapshot> snapshots;
+    private long inboundSlotEndNanos = Long.MIN_VALUE;
+    private long outboundSlotEndNanos = Long.MIN_VALUE;
+    private @Nullable Window window;
+
+    TransferSampler(
+            TransferParts parts, BulkLinkPorts ports, GrowingContent growing, Supplier<TransferSnapshot> snapshots) {
+        this.parts = parts;
+        this.ports = ports;
+        this.growing = growing;
+        this.snapshots = snapshots;
+    }
+
+    /** The cross-site limit throttles a transfer whose slots leave no gaps. */
+    void slotGranted(boolean inbound, SiteSlot slot) {
+        long endNanos = nowNanos() + slot.delayNanos() + slot.durationNanos();
+        if (inbound) {
+            inboundSlotEndNanos = endNanos;
+        } else {
+            outboundSlotEndNanos = endNanos;
+        }
+    }
+
+    /** Completes within a second. Concurrent requests share one sample. */
+    CompletionStage<TransferSample> sample(LinkService links) {
+        if (window == null || window.result.isDone()) {
+            window = new Window(links);
+            window.pollLater();
+        }
+        return window.result;
+    }
+
+    private long nowNanos() {
+        return parts.wiring().nanoClock().getAsLong();
+    }
+
+    /** Counts the polls at which each condition held. */
+    private static final class Tally {
+        private final Map<String, Integer> counts = new LinkedHashMap<>();
+
+        void count(String condition, boolean holds) {
+            counts.merge(condition, holds ? 1 : 0, Integer::sum);
+        }
+
+        boolean exceeds(String condition, double polls) {
+            return counts.getOrDefault(condition, 0) > polls;
+        }
+
+        /** The most frequent condition if it held more often than that; otherwise empty. */
+        String mostFrequent(double polls) {
+            return counts.entrySet().stream()
+                    .filter(entry -> entry.getValue() > polls)
+                    .max(Map.Entry.comparingByValue())
+                    .map(Map.Entry::getKey)
+                    .orElse("");
+        }
+    }
+
+    private final class Window {
+        final CompletableFuture<TransferSample> result = new CompletableFuture<>();
+        private final LinkService links;
+        private final long beganNanos = nowNanos();
+        private final TransferSnapshot before = snapshots.get();
+        private final CpuDemand loopCpu = CpuDemand.ofCurrentThread();
+        private final CpuDemand diskCpu = CpuDemand.ofDiskThreads();
+        private final Tally waits = new Tally();
+        private final Tally receiveLimits = new Tally();
+        private final Tally backlogs = new Tally();
+        private final Map<NodeId, Tally> sendLimits = new TreeMap<>();
+        private int polls;
+
+        Window(LinkService links) {
+            this.links = links;
+        }
+
+        void pollLater() {
+            var unused = parts.wiring().loop().schedule(this::poll, POLL_MILLIS, TimeUnit.MILLISECONDS);
+        }
+
+        private void poll() {
+            polls++;
+            waits.count(TransferSample.DISK, parts.disk().pending() > 0);
+            waits.count(TransferSample.INPUT, growing.awaitsInput());
+            receiveLimits.count(DOWN_LIMIT, links.isDownLimitReached());
+            receiveLimits.count(CROSS_SITE_LIMIT, nowNanos() < inboundSlotEndNanos);
+            ports.all().forEach(this::pollLink);
+            long elapsedNanos = nowNanos() - beganNanos;
+            if (parts.driver().isOver()) {
+                result.complete(TransferSample.NONE);
+            } else if (elapsedNanos < WINDOW_NANOS) {
+                pollLater();
+            } else {
+                result.complete(summarise(elapsedNanos));
+            }
+        }
+
+        private void pollLink(BulkLinkPort port) {
+            Link link = port.link();
+            boolean unsent = link != null && link.isPathLimited();
+            boolean rationed = port.isRemote() && nowNanos() < outboundSlotEndNanos;
+            backlogs.count(port.peer().name(), unsent || rationed);
+            Tally limits = sendLimits.computeIfAbsent(port.peer(), peer -> new Tally());
+            limits.count("--limit", unsent && parts.wiring().limit().isThrottling());
+            limits.count(
+                    "banyan.bulk.source-limit",
+                    unsent
+                            && parts.file().isOriginal()
+                            && parts.wiring().sourceLimit().isThrottling());
+            limits.count("banyan.link.up-limit", unsent && links.isUpLimitReached());
+            limits.count(CROSS_SITE_LIMIT, rationed);
+        }
+
+        private TransferSample summarise(long elapsedNanos) {
+            TransferSnapshot after = snapshots.get();
+            ToLongFunction<ToLongFunction<TransferSnapshot>> rate =
+                    bytes -> (long) ((bytes.applyAsLong(after) - bytes.applyAsLong(before)) * 1e9 / elapsedNanos);
+            TransferSnapshot.Received nothing = new TransferSnapshot.Received(0, false);
+            // Peers are metered as compressed, so the savings are spread over them.
+            long wire = rate.applyAsLong(at -> at.receivedPerPeer().values().stream()
+                    .mapToLong(TransferSnapshot.Received::bytes)
+                    .sum());
+            double expansion = 1 + (double) rate.applyAsLong(at -> at.saved().compression()) / Math.max(1, wire);
+            List<TransferSample.Peer> peers = new ArrayList<>();
+            sendLimits.forEach((peer, limits) -> peers.add(new TransferSample.Peer(
+                    peer.name(),
+                    Math.round(expansion
+                            * rate.applyAsLong(at -> at.receivedPerPeer()
+                                    .getOrDefault(peer, nothing)
+                                    .bytes())),
+                    rate.applyAsLong(at -> at.sentBytesPerPeer().getOrDefault(peer, 0L)),
+                    backlogs.exceeds(peer.name(), MOSTLY * polls),
+                    limits.mostFrequent(MOSTLY * polls))));
+            peers.sort(Comparator.comparingLong(TransferSample.Peer::receivedBytesPerSecond)
+                    .thenComparing(TransferSample.Peer::backlogged)
+                    .reversed());
+            // The source of a download verifies its content as it arrives.
+            boolean holdsAll = parts.file().isOriginal()
+                    && !(parts.driver().header().isOpen() && parts.file().grows());
+            return new TransferSample(
+                    holdsAll ? after.fileBytes() : after.verifiedBytes(),
+                    parts.driver().header().chunkBytes(),
+                    waitsFor(elapsedNanos),
+                    receiveLimits.mostFrequent(MOSTLY * polls),
+                    rate.applyAsLong(TransferSnapshot::sentBytes),
+                    parts.meter().peakSentBytesPerSecond(),
+                    peers.subList(0, Math.min(peers.size(), TransferSample.PEERS_MAX)));
+        }
+
+        private String waitsFor(long elapsedNanos) {
+            if (loopCpu.nanos() > SATURATED * elapsedNanos) {
+                return TransferSample.CPU;
+            }
+            if (waits.exceeds(TransferSample.DISK, SATURATED * polls)) {
+                return diskCpu.nanos() > MOSTLY * elapsedNanos ? TransferSample.CPU : TransferSample.DISK;
+            }
+            return waits.exceeds(TransferSample.INPUT, MOSTLY * polls) ? TransferSample.INPUT : "";
+        }
+    }
+}

@@ -1,0 +1,68 @@
+package dev.banyan.overlay.bulk.disk;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Measures how long threads run or wait for a CPU, according to the Linux scheduler. Measures 0 on other systems. Any thread. */
+public final class CpuDemand {
+    /** The statistics files of the live threads of all disk pools in this JVM. */
+    private static final Set<Path> DISK_THREADS = ConcurrentHashMap.newKeySet();
+
+    private final Map<Path, Long> initialNanos = new HashMap<>();
+
+    private CpuDemand(Collection<Path> threads) {
+        threads.forEach(thread -> initialNanos.put(thread, read(thread)));
+    }
+
+    /** Starts to measure the calling thread. */
+    public static CpuDemand ofCurrentThread() {
+        return new CpuDemand(currentThread().stream().toList());
+    }
+
+    /** Starts to measure the threads of the disk pools, which also hash and compress. */
+    public static CpuDemand ofDiskThreads() {
+        return new CpuDemand(DISK_THREADS);
+    }
+
+    /** Runs the body of a thread of a disk pool. */
+    static void runDiskThread(Runnable body) {
+        Optional<Path> thread = currentThread();
+        thread.ifPresent(DISK_THREADS::add);
+        try {
+            body.run();
+        } finally {
+            thread.ifPresent(DISK_THREADS::remove);
+        }
+    }
+
+    /** The sum over the threads since the start of the measurement. */
+    public long nanos() {
+        return initialNanos.entrySet().stream()
+                .mapToLong(thread -> Math.max(0, read(thread.getKey()) - thread.getValue()))
+                .sum();
+    }
+
+    private static Optional<Path> currentThread() {
+        try {
+            return Optional.of(Path.of("/proc/thread-self/schedstat").toRealPath());
+        } catch (IOException unavailable) {
+            return Optional.empty();
+        }
+    }
+
+    private static long read(Path statistics) {
+        try {
+            String[] fields = Files.readString(statistics).split(" ", -1);
+            return Long.parseLong(fields[0]) + Long.parseLong(fields[1]);
+        } catch (IOException | NumberFormatException | IndexOutOfBoundsException unavailable) {
+            return 0;
+        }
+    }
+}
