@@ -53,6 +53,10 @@ final class DisconnectedMembers {
         untilNanos.remove(member);
     }
 
+    boolean contains(NodeId member) {
+        return untilNanos.containsKey(member);
+    }
+
     boolean isEmpty() {
         return untilNanos.isEmpty() && missed.isEmpty();
     }

@@ -374,7 +374,12 @@ final class MemberTracker {
         if (!arrivals.areAwaited(id, all.keySet(), nowNanos) && !awaitsNamed && transfer.knowsRecipients()) {
             transfer.results.coverRoster();
         }
-        transfer.noteSource(all.containsKey(transfer.header.source()), nowNanos);
+        NodeId source = transfer.header.source();
+        if (transfer.header.kind().isRequestedCopy() && lost.contains(source)) {
+            transfer.supplierDisconnected(nowNanos);
+        } else {
+            transfer.noteSource(all.containsKey(source), nowNanos);
+        }
         transfer.markDirty();
     }
 

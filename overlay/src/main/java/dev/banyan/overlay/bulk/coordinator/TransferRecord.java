@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 /** The coordinator's state of one transfer on one node. */
 final class TransferRecord {
 
+    /** A disconnected supplier gets {@code lost-patience} divided by this, because replacing it loses no data. */
+    private static final int SUPPLIER_PATIENCE_DIVISOR = 4;
+
     final TransferHeader header;
     final boolean isSource;
     /** Whether this node is to have the file, has it, or is an extra relay; else it passes on what is said of the transfer, and no more. */
@@ -58,7 +61,7 @@ final class TransferRecord {
     /** The member from which this node, as the root, plans: the source or its stand-in. */
     private NodeId planSource;
 
-    /** Null unless this node is the root and the source is not in its roster. Downloads have none, because their lease is reassigned. */
+    /** Null unless this node is the root and has lost the source. Downloads have none, because their lease is reassigned. */
     private @Nullable OrphanWatch orphan;
 
     final RouteState routes = new RouteState();
@@ -557,6 +560,15 @@ final class TransferRecord {
             // A root that has just become one may not have heard of the source yet.
             sourceGoneNanos =
                     Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos());
+        }
+    }
+
+    /** At the root: the source of a supply has lost its path. A root that is short of CPU time may be the cause, and waits as usual. */
+    void supplierDisconnected(long nowNanos) {
+        noteSource(false, nowNanos);
+        if (!neighbourhood.starved) {
+            sourceGoneNanos =
+                    Math.min(sourceGoneNanos, nowNanos + settings.lostPatience().toNanos() / SUPPLIER_PATIENCE_DIVISOR);
         }
     }
 

@@ -108,6 +108,20 @@ class ReleaseOffersTest extends OneDirectory {
         assertThat(ended).hasSize(ends ? 1 : 0);
     }
 
+    @ParameterizedTest
+    @CsvSource({"false, false, 1", "true, false, 0", "false, true, 0"})
+    void aDisconnectedSupplierIsReplacedEarlyUnlessItReturnsOrTheRootIsStarved(
+            boolean returns, boolean starved, int ends) {
+        directory.starved(starved);
+        neighbours();
+        membersAttached(members(SELF, BUILD, CHILD));
+        from(CHILD, announce(supply(BUILD), false));
+        detached(BUILD, TreeEvent.Departure.LOST).after(1_000);
+        membersAttached(returns ? members(BUILD) : members());
+
+        assertThat(after(2_000).sentTo(CHILD, TransferMessage.Ended.class)).hasSize(ends);
+    }
+
     @Test
     void aRollbackOutlastsItsSourceWhileItsVersionIsBeingSupplied() {
         TransferHeader rollback = Fixtures.header(BUILD, 0)
