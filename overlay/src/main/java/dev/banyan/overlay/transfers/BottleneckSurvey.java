@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -23,10 +24,13 @@ import java.util.function.Supplier;
 public final class BottleneckSurvey {
     public static final String TOPIC = QueryService.RESERVED + "transfer-sample";
 
-    /** All rounds together stay within the default timeout of an admin request. */
     private static final int ROUNDS_MAX = 3;
 
-    private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(3);
+    /** A busy node needs seconds for its first sample, because it loads the codec. */
+    private static final Duration ROUND_TIMEOUT = Duration.ofSeconds(6);
+
+    /** For all rounds; within the default timeout of an admin request. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(9);
 
     private final String self;
     private final TransferHistory history;
@@ -59,8 +63,14 @@ public final class BottleneckSurvey {
      */
     public CompletionStage<Optional<Bottleneck>> find(TransferId id) {
         return slowest(id)
-                .map(member -> search(id, member, new TreeMap<>(), ROUNDS_MAX).thenApply(Optional::of))
-                .orElseGet(() -> CompletableFuture.completedStage(Optional.empty()));
+                .map(member -> search(id, member, new TreeMap<>(), ROUNDS_MAX)
+                        .toCompletableFuture()
+                        .completeOnTimeout(
+                                new Bottleneck(member, Bottleneck.Cause.UNKNOWN, "", "", ""),
+                                TIMEOUT.toMillis(),
+                                TimeUnit.MILLISECONDS)
+                        .thenApply(Optional::of))
+                .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
     }
 
     private Optional<String> slowest(TransferId id) {

@@ -24,6 +24,7 @@ import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferSignature;
+import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.TransferFeature;
@@ -149,7 +150,8 @@ public final class GroupTransfers implements TransferFeature, Announcer {
                 run.runner().sample(group.host().links(), sample::complete);
             }
         });
-        return sample;
+        // Encoding the response must not delay the transfer.
+        return Callbacks.handOver(sample);
     }
 
     // ---- tree links
