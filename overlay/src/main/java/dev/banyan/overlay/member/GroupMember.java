@@ -41,10 +41,10 @@ import dev.banyan.overlay.membership.ControlChannel;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.recipients.Recipients;
 import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.status.Bottleneck;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topicstore.DurableTopics;
-import dev.banyan.overlay.transfers.Bottleneck;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import dev.banyan.tree.config.NonBlockingThread;
@@ -420,7 +420,7 @@ public final class GroupMember implements Group {
                 features.traffic.get().ask(transferId, sites()).thenApply(SurveyedTraffic::traffic));
     }
 
-    /** See {@link BottleneckSurvey#find}. */
+    /** Measures for 1 to 9 s what holds back the slowest recipient that this node knows of; empty if none is receiving. */
     public CompletionStage<Optional<Bottleneck>> bottleneck(String transferId) {
         return Callbacks.handOver(features.bottlenecks.get().find(TrafficSurvey.parse(transferId)));
     }

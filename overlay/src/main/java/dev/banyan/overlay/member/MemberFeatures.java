@@ -19,7 +19,6 @@ import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.topic.Topics;
 import dev.banyan.overlay.topicstore.DurableTopics;
-import dev.banyan.overlay.transfers.BottleneckSurvey;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.member.GroupMember;
-import dev.banyan.overlay.transfers.Bottleneck;
+import dev.banyan.overlay.status.Bottleneck;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Tag;

@@ -1,4 +1,4 @@
-package dev.banyan.overlay.transfers;
+package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.GatheredAnswers;
 import dev.banyan.overlay.Questions;
@@ -7,6 +7,9 @@ import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.TransferSample;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.status.Bottleneck;
+import dev.banyan.overlay.transfers.RecipientStatus;
+import dev.banyan.overlay.transfers.TransferHistory;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;
@@ -21,8 +24,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** Collects the samples that a {@link BottleneckSearch} needs, and responds to such queries. Thread-safe; no method blocks. */
-public final class BottleneckSurvey {
-    public static final String TOPIC = QueryService.RESERVED + "transfer-sample";
+final class BottleneckSurvey {
+    static final String TOPIC = QueryService.RESERVED + "transfer-sample";
 
     private static final int ROUNDS_MAX = 3;
 
@@ -41,7 +44,7 @@ public final class BottleneckSurvey {
      * @param members the names of the group's members
      * @param sampler samples a transfer on this node
      */
-    public BottleneckSurvey(
+    BottleneckSurvey(
             String self,
             QueryService queries,
             TransferHistory history,
@@ -61,7 +64,7 @@ public final class BottleneckSurvey {
      *
      * @return empty, at once, if no such member is receiving
      */
-    public CompletionStage<Optional<Bottleneck>> find(TransferId id) {
+    CompletionStage<Optional<Bottleneck>> find(TransferId id) {
         return slowest(id)
                 .map(member -> search(id, member, new TreeMap<>(), ROUNDS_MAX)
                         .toCompletableFuture()

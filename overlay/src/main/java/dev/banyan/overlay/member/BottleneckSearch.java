@@ -1,8 +1,9 @@
-package dev.banyan.overlay.transfers;
+package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.bulk.TransferSample;
 import dev.banyan.overlay.bulk.TransferSample.Peer;
-import dev.banyan.overlay.transfers.Bottleneck.Cause;
+import dev.banyan.overlay.status.Bottleneck;
+import dev.banyan.overlay.status.Bottleneck.Cause;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

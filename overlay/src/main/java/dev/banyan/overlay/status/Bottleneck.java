@@ -1,4 +1,4 @@
-package dev.banyan.overlay.transfers;
+package dev.banyan.overlay.status;
 
 /**
  * What holds back a recipient of a running transfer.

@@ -1,4 +1,4 @@
-package dev.banyan.overlay.transfers;
+package dev.banyan.overlay.member;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
