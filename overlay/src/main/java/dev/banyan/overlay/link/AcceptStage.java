@@ -259,7 +259,7 @@ final class AcceptStage implements Stage, OfferedLink {
     }
 
     private void timedOut() {
-        if (!over) {
+        if (!over && (hello != null || !connection.extendHandshake(timeout))) {
             turnAway(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     (hello == null ? "no handshake" : "the link was neither accepted nor rejected") + " within "

@@ -2,21 +2,26 @@ package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.link.pacing.Alarm;
 import io.netty.channel.Channel;
-import java.util.function.LongSupplier;
+import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
 
-/** Samples the socket of a bulk link while it has data to deliver, and applies {@link SendAhead}. On the link's event loop, except where noted. */
+/** Samples the socket of a bulk link while it has data to deliver, and applies {@link SendAhead} and {@link DelayBackoff}. On the link's event loop, except where noted. */
 final class BulkSocket {
     private static final long SAMPLE_NANOS = 20_000_000;
     private static final long SAMPLE_NANOS_MIN = 1_000_000;
 
-    /** Below this round-trip time, a full receive window always means a slow reader. */
-    private static final long LOCAL_RTT_NANOS = 1_000_000;
-
     /** A receiver may delay the acknowledgement of this many segments. */
     private static final int DELAYED_SEGMENTS = 2;
 
+    /** Less than this is control traffic, which says nothing about the path's capacity. */
+    private static final int DATA_BYTES_MIN = 2048;
+
+    private static final long CLOCK_OFFSET_NANOS =
+            TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
+
     private final Channel channel;
-    private final LongSupplier nanoClock;
+    private final OneWayDelay delay;
+    private final DelayBackoff backoff = new DelayBackoff();
     private final long unsentLimit;
     private final SendAhead ahead;
     private final Alarm alarm;
@@ -24,6 +29,8 @@ final class BulkSocket {
     private long kernelLimitBytes;
     private long writtenNanos;
     private long sampledNanos;
+    private long sentBytes;
+    private long receiptBytes = -DATA_BYTES_MIN;
 
     /** When a sample last showed no data waiting for the network. */
     private long unhinderedNanos;
@@ -33,18 +40,25 @@ final class BulkSocket {
     private volatile long roomBytes;
 
     /** @param sampled called after each timed sample, which may have changed {@link #roomBytes()} */
-    BulkSocket(LinkRuntime runtime, Channel channel, TcpInfo first, Runnable sampled) {
+    BulkSocket(LinkSettings settings, Channel channel, TcpInfo first, Runnable sampled) {
         this.channel = channel;
-        this.nanoClock = runtime.nanoClock();
-        this.unsentLimit = runtime.settings().unsentLimit();
-        this.ahead = new SendAhead(runtime.settings().ahead().toNanos(), unsentLimit, runtime.now());
-        this.alarm = new Alarm(channel.eventLoop(), nanoClock, () -> {
+        this.unsentLimit = settings.unsentLimit();
+        this.ahead = new SendAhead(settings.ahead().toNanos(), unsentLimit, now());
+        this.delay = new OneWayDelay(now() - settings.handshakeTimeout().toNanos());
+        this.alarm = new Alarm(channel.eventLoop(), BulkSocket::now, () -> {
             sample();
             sampled.run();
         });
         this.last = first;
         this.kernelLimitBytes = unsentLimit;
         this.roomBytes = Math.min(unsentLimit, ahead.limitBytes());
+        this.sentBytes = first.sentBytes();
+        delay.sent(now() - first.sinceSentNanos(), sentBytes);
+    }
+
+    /** Monotonic, and close to the wall clock so that nodes share epochs. The node's clock is unsuitable: it stops during a stall, and TCP does not. */
+    private static long now() {
+        return System.nanoTime() + CLOCK_OFFSET_NANOS;
     }
 
     /** How many bytes may wait for the kernel before the link is full; not positive if the kernel alone holds enough. Any thread. */
@@ -60,9 +74,25 @@ final class BulkSocket {
     /** The kernel has accepted more bytes. */
     void written() {
         if (!sampling || isSlow()) {
-            writtenNanos = nanoClock.getAsLong();
+            writtenNanos = now();
             sample();
         }
+    }
+
+    /** Returns a receipt for the peer: the first one, or if data has arrived since the last. */
+    OptionalLong nextReceipt() {
+        TcpInfo info = TcpOptions.info(channel);
+        if (info == null || info.receivedBytes() - receiptBytes < DATA_BYTES_MIN) {
+            return OptionalLong.empty();
+        }
+        receiptBytes = info.receivedBytes();
+        return OptionalLong.of(OneWayDelay.receipt(now() - info.sinceReceivedNanos(), receiptBytes));
+    }
+
+    /** Applies a receipt of the peer. May change {@link #roomBytes()}. */
+    void received(long receipt) {
+        sample();
+        delay.received(receipt);
     }
 
     void close() {
@@ -81,10 +111,12 @@ final class BulkSocket {
             roomBytes = unsentLimit;
             return;
         }
-        long now = nanoClock.getAsLong();
+        long now = now();
         if (!sampling || info.unsentBytes() == 0 || waitsForReader(info)) {
             unhinderedNanos = now;
         }
+        backOff(now, info);
+        recordSent(now, info);
         last = info;
         sampledNanos = now;
         resizeQueue(now);
@@ -99,9 +131,41 @@ final class BulkSocket {
         }
     }
 
+    private void backOff(long now, TcpInfo info) {
+        if (last.unsentBytes() + sentBytes - last.ackedBytes() < DATA_BYTES_MIN) {
+            return;
+        }
+        long before = backoff.bytesPerSecond();
+        // Both are upper bounds: packet loss inflates the first, and the reverse path the second.
+        long queueNanos = Math.min(delay.queueNanos(), info.queueNanos());
+        // Receipts may wait behind the peer's own data. A short round trip needs none to show that the queue is short.
+        long ageNanos = info.queueNanos() < DelayBackoff.TARGET_NANOS ? info.rttNanos() : now - delay.measuredNanos();
+        backoff.add(
+                now,
+                new DelayBackoff.Sample(
+                        now - sampledNanos,
+                        info.deliveredBytes() - last.deliveredBytes(),
+                        info.retransmittedBytes() - last.retransmittedBytes(),
+                        queueNanos,
+                        ageNanos,
+                        info.rttNanos()));
+        if (backoff.bytesPerSecond() != before) {
+            TcpOptions.maxRate(channel, backoff.bytesPerSecond());
+        }
+    }
+
+    /** The acknowledged bytes bound the error of the kernel's count, which would otherwise accumulate. */
+    private void recordSent(long now, TcpInfo info) {
+        long mostBytes = info.ackedBytes() + info.unackedSegments() * info.segmentBytes();
+        sentBytes =
+                Math.max(info.ackedBytes() - 1, Math.min(mostBytes, sentBytes + info.sentBytes() - last.sentBytes()));
+        delay.sent(now - info.sinceSentNanos(), sentBytes);
+    }
+
+    /** On a long path, a full receive window with much data in flight is a limit of the path. */
     private boolean waitsForReader(TcpInfo info) {
         return info.windowLimitedNanos() > last.windowLimitedNanos()
-                && (info.unackedSegments() <= DELAYED_SEGMENTS || info.minRttNanos() < LOCAL_RTT_NANOS);
+                && (info.unackedSegments() <= DELAYED_SEGMENTS || info.isLocal());
     }
 
     private void resizeQueue(long now) {

@@ -10,6 +10,7 @@ import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.handshake.HandshakeCodec;
 import dev.banyan.overlay.link.handshake.HandshakeException;
+import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.NodeTls;
@@ -46,6 +47,11 @@ import org.jspecify.annotations.Nullable;
 final class Connection extends ChannelInboundHandlerAdapter {
     private static final int FILE_WRAP_BYTES = 256 << 10;
 
+    /** With TLS, and one to spare. */
+    private static final int HANDSHAKE_ROUND_TRIPS = 4;
+
+    private static final long SLOW_RTT_NANOS = 250_000_000;
+
     private final LinkRuntime runtime;
     private final Channel channel;
     private final FrameDecoder decoder;
@@ -63,15 +69,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private boolean networkFailure;
     private boolean over;
     private boolean tlsFailed;
-    private long lastReadNanos;
+    private final long createdNanos;
+    private boolean handshakeExtended;
+    private volatile long lastReadNanos;
     private long unattributedBytes;
-    private PeerCounters.@Nullable Counter peer;
+    private volatile PeerCounters.@Nullable Counter peer;
 
     private Connection(LinkRuntime runtime, Channel channel, FrameRules rules, @Nullable SslHandler tls) {
         this.runtime = runtime;
         this.channel = channel;
         this.tls = tls;
-        this.lastReadNanos = runtime.now();
+        this.createdNanos = runtime.now();
+        this.lastReadNanos = createdNanos;
         this.delayLine = runtime.emulated()
                 ? new DelayLine(
                         channel::eventLoop,
@@ -140,6 +149,32 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /** When the socket last gave bytes. */
     long lastReadNanos() {
         return lastReadNanos;
+    }
+
+    /**
+     * When any connection with this peer last received bytes. Those made after this one fell silent do not count, because the peer may have
+     * restarted or changed its address.
+     */
+    long lastReadFromPeerNanos() {
+        long latest = lastReadNanos;
+        for (Connection other : runtime.connections()) {
+            if (other.peer == peer && other.createdNanos - lastReadNanos <= 0 && other.lastReadNanos - latest > 0) {
+                latest = other.lastReadNanos;
+            }
+        }
+        return latest;
+    }
+
+    /** On a slow path, sets an expired handshake timeout again: once, and for at most twice its length. Returns whether it did. */
+    boolean extendHandshake(Alarm timeout) {
+        TcpInfo info = handshakeExtended ? null : TcpOptions.info(channel);
+        if (info == null || info.rttNanos() < SLOW_RTT_NANOS) {
+            return false;
+        }
+        handshakeExtended = true;
+        long mostNanos = 2 * runtime.settings().handshakeTimeout().toNanos();
+        timeout.at(runtime.now() + Math.min(mostNanos, HANDSHAKE_ROUND_TRIPS * info.rttNanos()));
+        return true;
     }
 
     /** The host of the other side, for logs; without its port, which differs with each connection. */

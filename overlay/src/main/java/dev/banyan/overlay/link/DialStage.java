@@ -135,7 +135,7 @@ final class DialStage implements Stage {
     }
 
     private void timedOut() {
-        if (!over) {
+        if (!over && !connection.extendHandshake(timeout)) {
             fault(
                     LinkReason.HANDSHAKE_TIMEOUT,
                     "no response within " + Durations.text(runtime.settings().handshakeTimeout()));

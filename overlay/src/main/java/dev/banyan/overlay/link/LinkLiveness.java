@@ -16,6 +16,8 @@ import java.util.OptionalLong;
  * <p>A host that was itself stopped (garbage collection, a suspended process) comes back with the peer's bytes still
  * unread in the kernel. So the time by which {@link #due} is called late does not count as the peer's silence.
  *
+ * <p>A congested link becomes suspect as soon as any other, but is closed later: see {@link #path} and {@link #heardElsewhere}.
+ *
  * <p>Times are in nanoseconds of one monotonic clock and never decrease.
  */
 public final class LinkLiveness {
@@ -51,6 +53,23 @@ public final class LinkLiveness {
     /** While either end is starved, both add this many times dead-after to their timeouts. */
     private static final int STARVED_TIMEOUTS = 4;
 
+    /** Congestion adds at most this many times dead-after to the time after which a link is closed. */
+    private static final int CONGESTED_TIMEOUTS = 4;
+
+    /** Delayed acknowledgements raise the round-trip time of a healthy link by up to this much. */
+    private static final long HEALTHY_QUEUE_NANOS = 50_000_000;
+
+    /** A queue takes this many times longer if the link's rate collapses, or a segment is retransmitted four times. */
+    private static final int QUEUE_FACTOR = 16;
+
+    /** Added for each observation with new packet loss. */
+    private static final long LOSS_NANOS = 1_500_000_000;
+
+    private static final long PATH_INTERVAL_NANOS = 900_000_000;
+
+    /** The share of the allowance for congestion that remains after an observation. */
+    private static final double CONGESTION_DECAY = 0.93;
+
     private final LivenessSettings settings;
     private final RttEstimate rtt;
     private long lastReceivedNanos;
@@ -74,6 +93,11 @@ public final class LinkLiveness {
     /** When the rate last changed. No ping was due before. */
     private long pacedNanos;
 
+    private long pathDueNanos;
+    private long lossCount;
+    private long congestionNanos;
+    private long heardElsewhereNanos;
+
     /** A link that opens now; the handshake counts as bytes received and sent. The first wake-up sends a ping. */
     public LinkLiveness(LivenessSettings settings, long nowNanos) {
         this.settings = settings;
@@ -82,6 +106,8 @@ public final class LinkLiveness {
         this.lastSentNanos = nowNanos - settings.pingAfterNanos();
         this.lastPingNanos = lastSentNanos;
         this.pacedNanos = nowNanos;
+        this.pathDueNanos = nowNanos;
+        this.heardElsewhereNanos = nowNanos;
     }
 
     /**
@@ -141,6 +167,31 @@ public final class LinkLiveness {
         if (atNanos - lastReceivedNanos > 0) {
             lastReceivedNanos = atNanos;
         }
+    }
+
+    /** Whether {@link #path} should be called: about once a second. */
+    boolean isPathDue(long nowNanos) {
+        return nowNanos - pathDueNanos >= 0;
+    }
+
+    /**
+     * Reports the kernel's view of the path. Queueing and packet loss postpone {@link Action#GIVE_UP}.
+     *
+     * @param queueNanos the round-trip time above its minimum
+     * @param totalLossCount grows with packet loss in either direction
+     */
+    void path(long nowNanos, long queueNanos, long totalLossCount) {
+        long remainingNanos =
+                (long) (CONGESTION_DECAY * congestionNanos) + (totalLossCount > lossCount ? LOSS_NANOS : 0);
+        congestionNanos = Math.min(
+                congestionNanosMax(), Math.max(remainingNanos, QUEUE_FACTOR * (queueNanos - HEALTHY_QUEUE_NANOS)));
+        lossCount = totalLossCount;
+        pathDueNanos = nowNanos + PATH_INTERVAL_NANOS;
+    }
+
+    /** Bytes of the same peer arrived on another link, so those of this link may be queued behind them. Postpones {@link Action#GIVE_UP}. */
+    void heardElsewhere(long atNanos) {
+        heardElsewhereNanos = later(heardElsewhereNanos, atNanos);
     }
 
     /** Some bytes, a ping or anything else, were handed to the socket. */
@@ -229,7 +280,12 @@ public final class LinkLiveness {
     }
 
     private long deadAfterNanos() {
-        return settings.deadAfterNanos() + allowanceNanos();
+        long congestedNanos = congestionNanos + Math.max(0, heardElsewhereNanos - lastReceivedNanos);
+        return settings.deadAfterNanos() + allowanceNanos() + Math.min(congestionNanosMax(), congestedNanos);
+    }
+
+    private long congestionNanosMax() {
+        return CONGESTED_TIMEOUTS * settings.deadAfterNanos();
     }
 
     private long allowanceNanos() {

@@ -4,6 +4,7 @@ import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.link.frame.FrameRules;
 import dev.banyan.tree.config.BitRate;
 import dev.banyan.tree.config.Section;
+import io.netty.channel.epoll.Epoll;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -114,6 +115,11 @@ public record LinkSettings(
                             + settings.unsentHardLimit());
         }
         return settings;
+    }
+
+    /** Whether links use epoll on this machine, which Linux's socket options require. */
+    public boolean usesEpoll() {
+        return transport != Transport.NIO && Epoll.isAvailable();
     }
 
     /** Longest payload of the frames that carry what a link is for. */

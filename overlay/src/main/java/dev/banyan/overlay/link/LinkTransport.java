@@ -44,7 +44,7 @@ final class LinkTransport {
     /** Starts the event loops; they are daemons named after the node. */
     LinkTransport(LinkSettings settings, String nodeName) {
         this.settings = settings;
-        this.epoll = epoll(settings.transport());
+        this.epoll = epoll(settings);
         this.loops = settings.shared()
                 ? Loops.shared(epoll)
                 : Loops.start(settings.threads(), 1, "banyan-" + nodeName, epoll);
@@ -87,14 +87,14 @@ final class LinkTransport {
         return stopped;
     }
 
-    private static boolean epoll(LinkSettings.Transport transport) {
-        if (transport == LinkSettings.Transport.EPOLL && !Epoll.isAvailable()) {
+    private static boolean epoll(LinkSettings settings) {
+        if (settings.transport() == LinkSettings.Transport.EPOLL && !Epoll.isAvailable()) {
             throw new LinkServiceException(
                     "banyan.link.transport is epoll, which cannot be loaded on this machine: "
                             + Epoll.unavailabilityCause() + "; set it to auto or nio",
                     Epoll.unavailabilityCause());
         }
-        return transport != LinkSettings.Transport.NIO && Epoll.isAvailable();
+        return settings.usesEpoll();
     }
 
     /** The loops that carry files. */

@@ -92,7 +92,9 @@ final class OpenLink implements Link, Stage {
             settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
         }
         TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
-        this.socket = info == null ? null : new BulkSocket(runtime, connection.channel(), info, this::reportDrained);
+        this.socket = info == null || info.sentBytes() == 0
+                ? null
+                : new BulkSocket(settings, connection.channel(), info, this::reportDrained);
         this.liveness = new LinkLiveness(settings.liveness(), runtime.now());
         this.wake = new Alarm(connection.loop(), runtime.nanoClock(), this::live);
         this.peerBytes = connection.countFor(terms.peer().name());
@@ -502,12 +504,24 @@ final class OpenLink implements Link, Stage {
         } else if (frame.type() == FrameTypes.PING) {
             sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, payload.readLong()));
             liveness.sent(runtime.now());
+        } else if (socket != null && OneWayDelay.isReceipt(payload.getLong(payload.readerIndex()))) {
+            socket.received(payload.readLong());
+            reportDrained();
         } else {
+            observePath();
             liveness.ponged(runtime.now(), payload.readLong()).ifPresent(sample -> {
                 rttNanos = liveness.rttNanos().orElse(-1);
                 call(() -> listener.rtt(this, sample));
             });
             countStarvedPeer(!ended && terms.kind() instanceof LinkKind.Tree && liveness.isPeerStarved());
+        }
+    }
+
+    /** Called only when the peer has just been heard, because retransmissions to a dead peer are no sign of congestion. */
+    private void observePath() {
+        TcpInfo info = liveness.isPathDue(runtime.now()) ? TcpOptions.info(connection.channel()) : null;
+        if (info != null) {
+            liveness.path(runtime.now(), info.queueNanos(), info.isLocal() ? 0 : info.lossCount());
         }
     }
 
@@ -527,10 +541,18 @@ final class OpenLink implements Link, Stage {
                 connection.channel().config().isAutoRead() || connection.isPartitioned()
                         ? connection.lastReadNanos()
                         : now);
+        if (now - connection.lastReadNanos() >= runtime.settings().liveness().suspectAfterNanos()) {
+            liveness.heardElsewhere(connection.lastReadFromPeerNanos());
+        }
         for (LinkLiveness.Action action : liveness.due(now)) {
             if (!ended) {
                 perform(action, now);
             }
+        }
+        if (socket != null && !ended) {
+            socket.nextReceipt()
+                    .ifPresent(receipt ->
+                            sendOwn(FrameEncoder.ping(connection.channel().alloc(), FrameTypes.PONG, receipt)));
         }
         wake.cancel();
         if (!ended) {

@@ -2,41 +2,104 @@ package dev.banyan.overlay.link;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The part of Linux's {@code struct tcp_info} that links use. The kernel maintains it, so it is accurate while either process waits for a CPU.
- *
- * @param rttNanos smoothed round-trip time
- * @param minRttNanos lowest round-trip time of the last few minutes
- * @param unackedSegments segments sent and not yet acknowledged
- * @param unsentBytes bytes that the kernel has accepted and not yet sent
- * @param ackedBytes total bytes that the peer has acknowledged
- * @param windowLimitedNanos total time for which the peer's receive window has delayed data
+ * A snapshot of Linux's {@code struct tcp_info}. The kernel maintains it, so it is accurate while either process waits for a CPU. Fields that an
+ * older kernel lacks are 0.
  */
-record TcpInfo(
-        long rttNanos,
-        long minRttNanos,
-        int unackedSegments,
-        long unsentBytes,
-        long ackedBytes,
-        long windowLimitedNanos) {
-    /** The size of the structure in Linux 4.19. Later versions only append to it. */
-    static final int BYTES = 224;
+final class TcpInfo {
+    /** The size of the structure in Linux 5.4. Later versions only append to it. */
+    static final int BYTES = 232;
 
-    /** Decodes the structure; null if the kernel is too old to fill it, or nothing has been sent yet. */
-    static @Nullable TcpInfo decode(ByteBuffer struct) {
-        struct.order(ByteOrder.nativeOrder());
-        long transmittedBytes = struct.getLong(200);
-        if (transmittedBytes == 0) {
-            return null;
-        }
-        return new TcpInfo(
-                /* rttNanos= */ 1000L * struct.getInt(68),
-                /* minRttNanos= */ 1000 * Integer.toUnsignedLong(struct.getInt(148)),
-                /* unackedSegments= */ struct.getInt(24),
-                /* unsentBytes= */ struct.getInt(144),
-                /* ackedBytes= */ struct.getLong(120),
-                /* windowLimitedNanos= */ 1000 * struct.getLong(176));
+    private static final long LOCAL_RTT_NANOS = 1_000_000;
+
+    private final ByteBuffer struct;
+
+    TcpInfo(ByteBuffer struct) {
+        this.struct = struct.order(ByteOrder.nativeOrder());
+    }
+
+    /** The smoothed round-trip time. */
+    long rttNanos() {
+        return 1000 * unsigned(68);
+    }
+
+    /** The lowest round-trip time of the last few minutes. */
+    long minRttNanos() {
+        return 1000 * unsigned(148);
+    }
+
+    /** Whether the peer is on this host or its LAN. */
+    boolean isLocal() {
+        return minRttNanos() < LOCAL_RTT_NANOS;
+    }
+
+    /** The queueing delay of both directions together, including delayed acknowledgements. */
+    long queueNanos() {
+        return Math.max(0, rttNanos() - minRttNanos());
+    }
+
+    /** Bytes that the kernel has accepted and not yet sent. */
+    long unsentBytes() {
+        return unsigned(144);
+    }
+
+    /** Segments sent and not yet acknowledged. */
+    long unackedSegments() {
+        return unsigned(24);
+    }
+
+    /** The maximum segment size. */
+    long segmentBytes() {
+        return unsigned(16);
+    }
+
+    /** Total bytes sent, without retransmissions. Packets that the host itself dropped distort it. Since Linux 4.19. */
+    long sentBytes() {
+        return struct.getLong(200) - retransmittedBytes();
+    }
+
+    /** Total bytes sent again. */
+    long retransmittedBytes() {
+        return struct.getLong(208);
+    }
+
+    /** Total bytes acknowledged in order; one more at the end that sent the SYN. */
+    long ackedBytes() {
+        return struct.getLong(120);
+    }
+
+    /** Total bytes acknowledged, with an estimate for selective acknowledgements. */
+    long deliveredBytes() {
+        return ackedBytes() + unsigned(28) * segmentBytes();
+    }
+
+    /** Total bytes received in order, whether or not this process has read them. */
+    long receivedBytes() {
+        return struct.getLong(128);
+    }
+
+    /** Total segments retransmitted or received out of order. */
+    long lossCount() {
+        return unsigned(100) + unsigned(224);
+    }
+
+    /** The time since data was last sent. */
+    long sinceSentNanos() {
+        return 1_000_000 * unsigned(44);
+    }
+
+    /** The time since data last arrived. */
+    long sinceReceivedNanos() {
+        return 1_000_000 * unsigned(52);
+    }
+
+    /** The total time for which the peer's receive window has delayed data. */
+    long windowLimitedNanos() {
+        return 1000 * struct.getLong(176);
+    }
+
+    private long unsigned(int offset) {
+        return Integer.toUnsignedLong(struct.getInt(offset));
     }
 }

@@ -179,4 +179,38 @@ class LinkLivenessTest {
 
         assertThat(runUntil(1410 * MS, 9000 * MS)).contains("SUSPECT@2410", "GIVE_UP@4410");
     }
+
+    @Test
+    void aLongQueuePostponesTheEndButNotTheSuspicion() {
+        liveness.path(0, 4000 * MS, 0);
+        assertThat(runUntil(0, 20_000 * MS)).contains("SUSPECT@1000").endsWith("GIVE_UP@15000");
+    }
+
+    @Test
+    void packetLossPostponesTheEnd() {
+        liveness.path(0, 0, 3);
+        assertThat(runUntil(0, 20_000 * MS)).endsWith("GIVE_UP@4500");
+    }
+
+    @Test
+    void aPathThatIsHealthyAgainGetsTheUsualTime() {
+        liveness.path(0, 4000 * MS, 3);
+        for (int i = 0; i < 150; i++) {
+            liveness.path(0, 40 * MS, 3);
+        }
+        assertThat(runUntil(0, 20_000 * MS)).endsWith("GIVE_UP@3000");
+    }
+
+    @Test
+    void silenceCountsFromTheLastBytesOnAnyLinkOfThePeer() {
+        runUntil(0, 2000 * MS);
+        liveness.heardElsewhere(2000 * MS);
+        assertThat(runUntil(2000 * MS, 20_000 * MS)).endsWith("GIVE_UP@5000");
+    }
+
+    @Test
+    void takesNoReceiptForARoundTrip() {
+        liveness.due(0);
+        assertThat(liveness.ponged(MS, OneWayDelay.receipt(0, 0))).isEmpty();
+    }
 }

@@ -83,12 +83,13 @@ class PureCoresTest {
         "dev.banyan.sim"
     };
 
-    /** The core of links lives beside its shell, because it is three classes; and so does what counts the bytes of frames. */
+    /** The core of links lives beside its shell, because it is a few classes; and so does what counts the bytes of frames. */
     private static final DescribedPredicate<JavaClass> CORE_TYPES = resideInAnyPackage(CORE_PACKAGES)
             // Asks the codecs on behalf of the simulator, which does not know it.
             .and(DescribedPredicate.not(nameMatching("dev\\.banyan\\.sim\\.CodecSizes")))
-            .or(nameMatching(
-                    "dev\\.banyan\\.overlay\\.link\\.(LinkLiveness|LivenessSettings|frame\\.LinkKind)(\\$.*)?"))
+            .or(
+                    nameMatching(
+                            "dev\\.banyan\\.overlay\\.link\\.(DelayBackoff|OneWayDelay|SendAhead|LinkLiveness|LivenessSettings|frame\\.LinkKind)(\\$.*)?"))
             .or(nameMatching(
                     "dev\\.banyan\\.overlay\\.live\\.(LiveFrameSize|FrameWriter|FrameOut|FrameKinds)(\\$.*)?"));
 

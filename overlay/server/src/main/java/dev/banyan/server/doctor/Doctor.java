@@ -91,6 +91,8 @@ public final class Doctor {
         boolean hosts = controlHost && linkHost;
         directories(banyan, settings);
         openFiles(settings, running);
+        CongestionCheck.run(settings.link(), running.map(NodeStatus::pid), machine)
+                .ifPresent(findings::add);
         boolean free = running.isEmpty() && hosts && ports(settings, admin);
         running.ifPresent(this::node);
         findings.addAll(MirrorCheck.run(ServerSettings.from(asked).mirror(), running.isPresent()));

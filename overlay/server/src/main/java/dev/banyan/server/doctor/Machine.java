@@ -1,12 +1,17 @@
 package dev.banyan.server.doctor;
 
+import dev.banyan.overlay.link.LinkSettings;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** What {@link Doctor} asks of the machine that it runs on. */
 interface Machine {
@@ -38,6 +43,21 @@ interface Machine {
                 return OptionalLong.empty();
             }
         }
+
+        @Override
+        public boolean usesEpoll(LinkSettings settings) {
+            return settings.usesEpoll();
+        }
+
+        @Override
+        public Optional<String> procFile(String name) {
+            // One buffered read: a sysctl file may return nothing to a second one.
+            try (BufferedReader reader = Files.newBufferedReader(Path.of("/proc", name))) {
+                return Optional.of(reader.lines().collect(Collectors.joining("\n")));
+            } catch (IOException | UncheckedIOException otherSystem) {
+                return Optional.empty();
+            }
+        }
     };
 
     /** By its clock. */
@@ -51,4 +71,10 @@ interface Machine {
 
     /** How many files and connections a process may have open; empty if that is not known or without bound. */
     OptionalLong openFilesMax(long process);
+
+    /** Whether links with these settings use epoll. */
+    boolean usesEpoll(LinkSettings settings);
+
+    /** The text of a file below {@code /proc}; empty if it cannot be read. */
+    Optional<String> procFile(String name);
 }

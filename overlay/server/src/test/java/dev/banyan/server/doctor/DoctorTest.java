@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.Overlay;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.link.LinkSettings;
 import dev.banyan.overlay.node.Nodes;
+import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.security.TestAuthority;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -17,6 +19,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -46,6 +49,18 @@ class DoctorTest {
         private long freeBytes = 1L << 40;
         private boolean mayUse = true;
         private long openFiles = 65_536;
+        private boolean epoll = true;
+        private final Map<String, String> proc = new HashMap<>();
+
+        @Override
+        public boolean usesEpoll(LinkSettings settings) {
+            return epoll;
+        }
+
+        @Override
+        public Optional<String> procFile(String name) {
+            return Optional.ofNullable(proc.get(name));
+        }
 
         @Override
         public Instant now() {
@@ -258,5 +273,34 @@ class DoctorTest {
         assertThat(Machine.THIS.mayUse(directory)).isTrue();
         assertThat(Machine.THIS.openFilesMax(ProcessHandle.current().pid()).orElse(1))
                 .isPositive();
+    }
+
+    private String onlyNote() {
+        List<Finding> findings = examine(settings());
+        assertThat(findings).extracting(Finding::problem).containsExactly(false);
+        return findings.get(0).text();
+    }
+
+    @Test
+    void notesWhyBbrCannotBeUsed() {
+        String available = "sys/net/ipv4/tcp_available_congestion_control";
+        String allowed = "sys/net/ipv4/tcp_allowed_congestion_control";
+        machine.proc.putAll(Map.of(available, "reno cubic", allowed, "reno cubic"));
+        assertThat(onlyNote()).contains("modprobe tcp_bbr");
+        assertThat(examine(settings().with("banyan.link.congestion-control", "system")))
+                .isEmpty();
+
+        machine.proc.put(available, "reno cubic bbr");
+        assertThat(onlyNote()).contains("refuses", "net.ipv4.tcp_allowed_congestion_control=\"reno cubic bbr\"");
+        machine.proc.put("7/status", "CapEff:\t0000000000001000");
+        assertThat(CongestionCheck.run(NodeSettings.of(settings().config()).link(), Optional.of(7L), machine))
+                .as("a privileged node")
+                .isEmpty();
+
+        machine.proc.put(allowed, "reno cubic bbr");
+        assertThat(examine(settings())).isEmpty();
+
+        machine.epoll = false;
+        assertThat(onlyNote()).contains("requires Linux");
     }
 }

@@ -11,6 +11,7 @@ import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.OwnLogging;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.doctor.CongestionCheck;
 import dev.banyan.server.doctor.Doctor;
 import dev.banyan.server.doctor.Finding;
 import dev.banyan.server.doctor.MemberVersions;
@@ -71,7 +72,8 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
             report.findings()
                     .forEach(finding -> console.print((finding.problem() ? "PROBLEM " : "note ") + finding.check()
                             + ": " + finding.text().replaceAll("\\s*\\R\\s*", " ")));
-            if (report.findings().isEmpty()) {
+            // Most hosts get this note by default, and scripts look for the line below.
+            if (report.findings().stream().allMatch(finding -> finding.check().equals(CongestionCheck.NAME))) {
                 console.print("no problems found; the node is " + (report.running() ? "running" : "not running"));
             }
         }

@@ -1,0 +1,101 @@
+package dev.banyan.overlay.link;
+
+import java.util.ArrayDeque;
+
+/**
+ * Measures the queueing delay towards the peer, without that of the reverse path (RFC 6817). The peer's <em>receipts</em> say when a byte of
+ * the TCP stream arrived, by its own clock. The lowest difference from the time of sending is the clock offset plus the propagation delay, and
+ * the rest is queueing. A lost segment delays the bytes behind it, so packet loss inflates the result. Pure; not thread-safe.
+ */
+final class OneWayDelay {
+    /** As the time in a pong, this lies a century ahead, so releases without receipts ignore it. */
+    private static final long RECEIPT_TAG = 0x40;
+
+    private static final int TAG_SHIFT = 56;
+    private static final int TIME_BITS = 24;
+    private static final long MILLI = 1_000_000;
+
+    /** About 10 s of samples. */
+    private static final int BATCHES_MAX = 512;
+
+    /** The base delay rises by 1 ms in this time, which covers a clock drift of 200 ppm. */
+    private static final long DRIFT_NANOS = 5_000_000_000L;
+
+    /** The bytes after {@code fromBytes} up to {@code toBytes} left between these times, the last one at {@code toNanos}. */
+    private record Batch(long fromBytes, long toBytes, long fromNanos, long toNanos) {}
+
+    private final ArrayDeque<Batch> batches = new ArrayDeque<>();
+    private long sentBytes;
+    private long sentNanos;
+    private boolean known;
+    private long baseMillis;
+    private long baseNanos;
+    private long queueNanos;
+    private long measuredNanos;
+
+    /** @param startNanos a time before the first byte was sent */
+    OneWayDelay(long startNanos) {
+        sentNanos = startNanos;
+        measuredNanos = startNanos;
+    }
+
+    /** Encodes a receipt: the tag, 24 bits of the time in milliseconds, and 32 bits of the byte count. */
+    static long receipt(long arrivedNanos, long totalBytes) {
+        long millis = (arrivedNanos / MILLI) & ((1L << TIME_BITS) - 1);
+        return (RECEIPT_TAG << TAG_SHIFT) | (millis << Integer.SIZE) | Integer.toUnsignedLong((int) totalBytes);
+    }
+
+    static boolean isReceipt(long pong) {
+        return pong >>> TAG_SHIFT == RECEIPT_TAG;
+    }
+
+    /** Reports the total bytes sent, and when the last of them left. */
+    void sent(long atNanos, long totalBytes) {
+        if (totalBytes > sentBytes) {
+            if (batches.size() == BATCHES_MAX) {
+                batches.remove();
+            }
+            batches.add(new Batch(sentBytes, totalBytes, sentNanos, atNanos));
+            sentBytes = totalBytes;
+            sentNanos = atNanos;
+        }
+    }
+
+    /** Applies a receipt. One for bytes that were never sent, or too long ago, is ignored. */
+    void received(long receipt) {
+        long bytes = sentBytes - Integer.toUnsignedLong((int) (sentBytes - receipt));
+        while (!batches.isEmpty() && batches.element().toBytes() < bytes) {
+            batches.remove();
+        }
+        Batch batch = batches.peek();
+        if (batch == null || bytes <= batch.fromBytes()) {
+            return;
+        }
+        // The base uses the longest possible delay and the sample the shortest, so that late sampling never looks like
+        // a queue.
+        long arrivedMillis = receipt >>> Integer.SIZE;
+        long longestMillis = arrivedMillis - (bytes == batch.toBytes() ? batch.toNanos() : batch.fromNanos()) / MILLI;
+        measuredNanos = batch.toNanos();
+        if (!known || aboveBase(longestMillis) < 0) {
+            known = true;
+            baseMillis = longestMillis;
+            baseNanos = measuredNanos;
+        }
+        queueNanos = MILLI * Math.max(0, aboveBase(arrivedMillis - measuredNanos / MILLI));
+    }
+
+    /** The latest queueing delay; 0 without receipts. */
+    long queueNanos() {
+        return queueNanos;
+    }
+
+    /** When the bytes that had this delay were sent. */
+    long measuredNanos() {
+        return measuredNanos;
+    }
+
+    private long aboveBase(long delayMillis) {
+        long wrapped = delayMillis - baseMillis - (measuredNanos - baseNanos) / DRIFT_NANOS;
+        return (wrapped << (Long.SIZE - TIME_BITS)) >> (Long.SIZE - TIME_BITS);
+    }
+}
