@@ -85,7 +85,7 @@ final class BottleneckSearch {
         if (!own.receiveLimit().isEmpty()) {
             return limit(node, own.receiveLimit());
         }
-        return overload(node).or(() -> atSource(own)).orElseGet(() -> amongSuppliers(node, own));
+        return atSource(own).or(() -> overload(node)).orElseGet(() -> amongSuppliers(node, own));
     }
 
     private Optional<Bottleneck> overload(String node) {

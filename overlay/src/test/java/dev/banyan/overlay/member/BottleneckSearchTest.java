@@ -42,9 +42,9 @@ class BottleneckSearchTest {
 
     @ParameterizedTest
     @CsvSource({"'', the uplink of s", "--limit, --limit on s"})
-    void aMemberThatKeepsUpIsHeldBackByTheSource(String limit, String expected) {
+    void aBusyMemberThatKeepsUpIsHeldBackByTheSource(String limit, String expected) {
         node("s", 9000, "", backlog("a", 500, limit), backlog("b", 500, limit));
-        node("m", 0, "", from("a", 500), from("b", 500));
+        node("m", 0, TransferSample.CPU, from("a", 500), from("b", 500));
         assertThat(found()).isEqualTo(expected);
     }
 
