@@ -7,7 +7,7 @@ export MAVEN_OPTS=${MAVEN_OPTS:--XX:+UseParallelGC}
 kubernetes=${XDG_CACHE_HOME:-$HOME/.cache}/banyan/kubernetes
 PATH=$PATH:/usr/sbin:/sbin:$kubernetes/bin
 
-faults_without_corruption=kill,pause,starve,power-loss,restart-all,partition,one-way,packet-loss,disk-full,clock-jump
+faults_without_corruption=kill,pause,starve,power-loss,restart-all,partition,one-way,packet-loss,slow-link,disk-full,clock-jump
 
 step() {
     echo "== $*"

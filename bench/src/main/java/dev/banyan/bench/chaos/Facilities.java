@@ -33,6 +33,7 @@ final class Facilities implements AutoCloseable {
             FaultKind.PARTITION,
             FaultKind.ONE_WAY,
             FaultKind.PACKET_LOSS,
+            FaultKind.SLOW_LINK,
             FaultKind.POWER_LOSS,
             FaultKind.DISK_FULL,
             FaultKind.CLOCK_JUMP);
@@ -84,6 +85,13 @@ final class Facilities implements AutoCloseable {
             hosts.add(host);
         }
         clientAddress = address;
+        if (wanted.contains(FaultKind.SLOW_LINK)) {
+            try {
+                hosts.forEach(Firewall::installThrottle);
+            } catch (BenchException e) {
+                lack(Set.of(FaultKind.SLOW_LINK), "requires tc with htb and tbf: " + e.getMessage());
+            }
+        }
     }
 
     /** Returns a port whose control port is reserved too. */

@@ -1,10 +1,12 @@
 package dev.banyan.bench.chaos.check;
 
 import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Observation.Read;
+import dev.banyan.bench.chaos.history.Observation.ReportedGone;
 import dev.banyan.bench.chaos.history.Observation.View;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Operation.Asked;
@@ -17,8 +19,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks membership and progress: M1 to M3, and L1. */
+/** Checks membership and progress: M1 to M4, and L1. */
 final class ClusterChecks {
+    /** A node learns of a lost member, or of its return, up to this long after the tree's repair. */
+    private static final long REPORT_DELAY_MILLIS = 15_000;
+
     private final History history;
     private final Findings findings;
 
@@ -43,6 +48,7 @@ final class ClusterChecks {
         views.forEach(view -> oneTree(view, views.get(0)));
         history.all(Revoked.class, revoke -> revoke.fact().result().succeeded())
                 .forEach(revoke -> enforced(revoke, views));
+        slowIsNotGone();
         features.forEach(this::progress);
         worksAgain();
     }
@@ -89,6 +95,34 @@ final class ClusterChecks {
                                 write,
                                 read));
             }
+        }
+    }
+
+    /** A slow link can prolong the repair after another outage. Releases up to 0.2.0 do not guarantee M4. */
+    private void slowIsNotGone() {
+        Outages others = new Outages(history, kind -> kind != FaultKind.SLOW_LINK);
+        long upgradedAt = history.last(Incident.Upgraded.class, upgrade -> true)
+                .map(Event::end)
+                .orElse(0L);
+        for (Event<Incident.Fault> slow : history.all(
+                Incident.Fault.class,
+                fault -> fault.fact().kind() == FaultKind.SLOW_LINK && fault.start() >= upgradedAt)) {
+            Optional<Event<ReportedGone>> unexplained = history.last(
+                    ReportedGone.class,
+                    gone -> gone.overlaps(slow.start(), slow.end() + REPORT_DELAY_MILLIS)
+                            && history.nodes().contains(gone.fact().member())
+                            && !others.disturbed(
+                                    gone.node(),
+                                    gone.fact().member(),
+                                    Math.min(slow.start(), gone.start()) - REPORT_DELAY_MILLIS,
+                                    gone.end()));
+            findings.always(
+                    Promise.M4,
+                    unexplained.isEmpty(),
+                    () -> unexplained.orElseThrow().fact().member()
+                            + " was reported as gone, although a link was only slow",
+                    slow,
+                    unexplained.isPresent() ? unexplained.get() : slow);
         }
     }
 

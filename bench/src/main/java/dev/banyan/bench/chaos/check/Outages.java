@@ -1,6 +1,7 @@
 package dev.banyan.bench.chaos.check;
 
 import dev.banyan.bench.chaos.history.Event;
+import dev.banyan.bench.chaos.history.FaultKind;
 import dev.banyan.bench.chaos.history.History;
 import dev.banyan.bench.chaos.history.Incident;
 import dev.banyan.bench.chaos.history.Operation.Revoked;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -41,12 +43,18 @@ final class Outages {
     private final Map<Set<String>, List<Span>> disturbances = new HashMap<>();
 
     Outages(History history) {
-        for (Event<Incident.Fault> fault : history.all(Incident.Fault.class)) {
+        this(history, kind -> true);
+    }
+
+    /** Considers only some kinds of faults, but all stops, upgrades and revocations. */
+    Outages(History history, Predicate<FaultKind> kinds) {
+        for (Event<Incident.Fault> fault :
+                history.all(Incident.Fault.class, each -> kinds.test(each.fact().kind()))) {
             List<String> nodes = fault.fact().nodes();
             switch (fault.fact().kind()) {
                 case KILL, POWER_LOSS, RESTART_ALL, PAUSE -> add(fault, nodes, false, false);
                 case PARTITION, ONE_WAY -> add(fault, nodes, true, false);
-                case STARVE, PACKET_LOSS -> add(fault, nodes, false, true);
+                case STARVE, PACKET_LOSS, SLOW_LINK -> add(fault, nodes, false, true);
                 case CORRUPT, DISK_FULL, CLOCK_JUMP -> {}
             }
         }

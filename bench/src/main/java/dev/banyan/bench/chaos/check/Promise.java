@@ -29,6 +29,7 @@ public enum Promise {
     M1("After the faults, all nodes are healthy and in one tree"),
     M2("A node exits only when it is told to, and starts again after any fault"),
     M3("A revocation reaches every node, and the revoked node receives nothing more"),
+    M4("A send does not report a member as gone because a link is slow"),
     X1("An exit code agrees with the command's report"),
     L1("Every feature makes progress, and works again after the faults"),
     R1("A node's memory, threads, descriptors and disk use level off");

@@ -4,7 +4,7 @@ import dev.banyan.bench.live.Shell;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** The nftables rules inside a host's own network namespace. The run's own connections are never dropped. */
+/** The nftables rules and queues inside a host's own network namespace. The run's own connections are never dropped or slowed. */
 public final class Firewall {
     private Firewall() {}
 
@@ -21,14 +21,48 @@ public final class Firewall {
 
     /** Has a host drop a percentage, 1 to 100, of the packets from other hosts. */
     public static void drop(Host host, List<Host> from, int percent) {
-        String sources = from.stream().map(Host::address).collect(Collectors.joining(", "));
         String chance = percent < 100 ? " numgen random mod 100 < " + percent : "";
-        run(host, "nft", "add rule ip chaos faults ip saddr { " + sources + " }" + chance + " drop");
+        run(host, "nft", "add rule ip chaos faults ip saddr { " + addresses(from) + " }" + chance + " drop");
     }
 
     /** Undoes all calls of {@link #drop} for a host. */
     public static void clear(Host host) {
         run(host, "nft", "flush chain ip chaos faults");
+    }
+
+    /** Prepares {@link #throttle}, after {@link #install}. HTB queues the packets with priority 1:1, and sends the others directly. */
+    public static void installThrottle(Host host) {
+        tc(host, "qdisc add dev eth0 root handle 1: htb");
+        tc(host, "class add dev eth0 parent 1: classid 1:1 htb rate 1gbit quantum 1514");
+        // Fails now, and not during the run, if the kernel lacks TBF.
+        setRate(host, 1_000);
+        run(host, "nft", "add chain ip chaos slow { type filter hook output priority 0; }");
+    }
+
+    /** Limits the total rate at which a host sends to other hosts, with a queue of one second. */
+    public static void throttle(Host host, List<Host> to, int kilobitsPerSecond) {
+        setRate(host, kilobitsPerSecond);
+        run(host, "nft", "add rule ip chaos slow ip daddr { " + addresses(to) + " } meta priority set 1:1");
+    }
+
+    /** Undoes {@link #throttle}. Queued packets are still delivered. */
+    public static void unthrottle(Host host) {
+        run(host, "nft", "flush chain ip chaos slow");
+    }
+
+    private static void setRate(Host host, int kilobitsPerSecond) {
+        tc(
+                host,
+                "qdisc replace dev eth0 parent 1:1 handle 2: tbf rate " + kilobitsPerSecond
+                        + "kbit burst 4k latency 1s");
+    }
+
+    private static void tc(Host host, String arguments) {
+        run(host, ("tc " + arguments).split(" ", -1));
+    }
+
+    private static String addresses(List<Host> hosts) {
+        return hosts.stream().map(Host::address).collect(Collectors.joining(", "));
     }
 
     private static void run(Host host, String... command) {

@@ -20,6 +20,7 @@ public final class FaultInjector {
     private static final Duration STARVED_RUN = Duration.ofMillis(40);
     private static final Duration STARVED_WAIT = STARVED_RUN.multipliedBy(19);
     private static final List<Integer> LOSS_PERCENTS = List.of(2, 10, 30);
+    private static final List<Integer> SLOW_KILOBITS_PER_SECOND = List.of(500, 1_000, 2_000);
     private static final List<Duration> CLOCK_OFFSETS =
             List.of(Duration.ofSeconds(10), Duration.ofMinutes(2), Duration.ofHours(1));
 
@@ -52,7 +53,9 @@ public final class FaultInjector {
             }
             List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
             // A node may refuse to start with a full disk, so that fault excludes those of its process.
-            boolean exclusive = !fault.kind().isNetwork() && fault.kind() != FaultKind.CLOCK_JUMP;
+            boolean exclusive = !fault.kind().isNetwork()
+                    && fault.kind() != FaultKind.SLOW_LINK
+                    && fault.kind() != FaultKind.CLOCK_JUMP;
             List<Node> locked = exclusive ? nodes : List.of();
             locked.forEach(node -> node.control().lock());
             try {
@@ -85,6 +88,11 @@ public final class FaultInjector {
             case CORRUPT -> corruptDuringTransfer(nodes, random);
             case PARTITION, ONE_WAY -> partition(nodes, length, fault.kind() == FaultKind.PARTITION);
             case PACKET_LOSS -> losePackets(nodes, length, LOSS_PERCENTS.get(random.nextInt(LOSS_PERCENTS.size())));
+            case SLOW_LINK ->
+                slowLink(
+                        nodes.get(0).host(),
+                        length,
+                        SLOW_KILOBITS_PER_SECOND.get(random.nextInt(SLOW_KILOBITS_PER_SECOND.size())));
             case DISK_FULL -> fillDisk(nodes.get(0), length);
             case CLOCK_JUMP ->
                 jumpClock(
@@ -163,6 +171,15 @@ public final class FaultInjector {
         hold(length);
         nodes.forEach(node -> Firewall.clear(node.host()));
         return percent + " % of incoming packets";
+    }
+
+    private String slowLink(Host slow, Duration length, int kilobitsPerSecond) {
+        for (Host host : cluster.hosts()) {
+            Firewall.throttle(host, host.equals(slow) ? cluster.hosts() : List.of(slow), kilobitsPerSecond);
+        }
+        hold(length);
+        cluster.hosts().forEach(Firewall::unthrottle);
+        return kilobitsPerSecond + " kbit/s";
     }
 
     private String fillDisk(Node node, Duration length) {

@@ -134,6 +134,8 @@ public final class FaultPlan {
                 random.nextInt(LONG_ONE_IN) == 0 && duration.compareTo(LONG.multipliedBy(4)) >= 0
                         ? LONG
                         : seconds(SHORT_SECONDS_MAX).plusSeconds(2);
+            // Outlasts the time after which a source reports a disconnected member as gone.
+            case SLOW_LINK -> seconds(SHORT_SECONDS_MAX).plusSeconds(SHORT_SECONDS_MAX);
             case STARVE, PACKET_LOSS, DISK_FULL, CLOCK_JUMP ->
                 seconds(SHORT_SECONDS_MAX).plusSeconds(5);
         };
@@ -145,7 +147,7 @@ public final class FaultPlan {
             case KILL, POWER_LOSS -> some(killable, 2);
             case RESTART_ALL -> restartable;
             case PAUSE, STARVE, CORRUPT -> some(all, 2);
-            case DISK_FULL, CLOCK_JUMP -> some(all, 1);
+            case SLOW_LINK, DISK_FULL, CLOCK_JUMP -> some(all, 1);
             case PACKET_LOSS -> some(all, nodes);
             case PARTITION, ONE_WAY ->
                 random.nextInt(3) == 0

@@ -19,10 +19,12 @@ public enum FaultKind {
     /** Some nodes receive nothing from the others, but can send to them. */
     ONE_WAY,
     PACKET_LOSS,
+    /** A node's link has a low rate and a long queue, but stays up. */
+    SLOW_LINK,
     DISK_FULL,
     CLOCK_JUMP;
 
-    /** Returns whether the fault drops packets. */
+    /** Returns whether the fault can disconnect nodes by dropping packets. */
     public boolean isNetwork() {
         return this == PARTITION || this == ONE_WAY || this == PACKET_LOSS;
     }

@@ -30,6 +30,14 @@ public sealed interface Observation extends Fact {
         }
     }
 
+    /** A recipient that a send reported as crashed or unreachable. The event spans the command. */
+    record ReportedGone(String member) implements Observation {
+        @Override
+        public String text() {
+            return "send reported " + member + " as gone";
+        }
+    }
+
     /** The deletion of a received file by the application. */
     record Consumed(String name) implements Observation {
         @Override

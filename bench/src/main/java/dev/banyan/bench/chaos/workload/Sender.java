@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.bench.chaos.cluster.Node;
 import dev.banyan.bench.chaos.cluster.Reply;
 import dev.banyan.bench.chaos.history.Feature;
+import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -119,6 +120,16 @@ final class Sender implements Workload {
                                 report.path("members").asInt(),
                                 report.path("verified").asInt(),
                                 confirmed));
+        for (JsonNode missing : report.path("missing")) {
+            if (missing.path("outcome").asText().equals("GONE")) {
+                clients.recorder()
+                        .add(
+                                start,
+                                source.name(),
+                                new Observation.ReportedGone(
+                                        missing.path("member").asText()));
+            }
+        }
         clients.files().read(content);
         return confirmed;
     }

@@ -48,6 +48,26 @@ class DeliveryExcusesTest extends ConstructedHistory {
         assertThat(violated()).isEqualTo(explains ? List.of() : List.of(Promise.T2));
     }
 
+    @ParameterizedTest
+    @CsvSource({"SLOW_LINK, 0, false", "PARTITION, 0, true", "PARTITION, 60, false"})
+    void aMemberThatIsGoneOnASlowLinkNeedsAnotherRecentOutage(FaultKind kind, int secondsBefore, boolean explains) {
+        fault(kind, "b", 10);
+        now += secondsBefore * 1_000L;
+        fault(FaultKind.SLOW_LINK, "b", 28);
+        add("a", new Observation.ReportedGone("b"));
+
+        assertThat(violated()).isEqualTo(explains ? List.of() : List.of(Promise.M4));
+    }
+
+    @Test
+    void aSlowMemberMayBeGoneBeforeTheLastUpgrade() {
+        fault(FaultKind.SLOW_LINK, "b", 20);
+        add("a", new Observation.ReportedGone("b"));
+        add("c", new Incident.Upgraded(false));
+
+        assertThat(violated()).isEmpty();
+    }
+
     @Test
     void anEarlierOutageExplainsNoGap() {
         fault(FaultKind.PARTITION, "b", 75);
@@ -59,7 +79,7 @@ class DeliveryExcusesTest extends ConstructedHistory {
     }
 
     @ParameterizedTest
-    @CsvSource({"PAUSE, b, true", "STARVE, c, true", "PAUSE, c, false", "DISK_FULL, b, false"})
+    @CsvSource({"PAUSE, b, true", "STARVE, c, true", "SLOW_LINK, c, true", "PAUSE, c, false", "DISK_FULL, b, false"})
     void aLateMessageNeedsAFaultThatCanHaveDelayedIt(FaultKind kind, String node, boolean explains) {
         publishToSubscriber(1);
         fault(kind, node, 75);
