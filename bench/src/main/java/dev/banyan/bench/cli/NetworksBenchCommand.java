@@ -180,7 +180,7 @@ final class NetworksBenchCommand extends BenchmarkCommand<NetworksOptions, Netwo
     List<String> table(NetworksReport report) {
         List<List<String>> rows = new ArrayList<>();
         List<String> notes = new ArrayList<>();
-        rows.add(List.of("", "bound s", "last s", "to bound", "source copies", "duplicates"));
+        rows.add(List.of("", "bound s", "last s", "to bound", "source copies", "duplicates", "CPU busy"));
         for (NetworksReport.Network network : report.networks()) {
             network.results().forEach((tool, result) -> {
                 String name = network.name() + ", " + tool;
@@ -193,7 +193,8 @@ final class NetworksBenchCommand extends BenchmarkCommand<NetworksOptions, Netwo
                         over + Format.decimal(result.sourceCopies(), 2),
                         Optional.ofNullable(result.duplicateShare())
                                 .map(NetworksBenchCommand::percent)
-                                .orElse("-")));
+                                .orElse("-"),
+                        percent(result.cpuBusyShare())));
                 if (result.routerStallMillis() > STALL_MILLIS_MAX || result.routerOverrunPackets() > 0) {
                     notes.add(name + " is unreliable: the emulated network stalled for up to "
                             + result.routerStallMillis() + " ms and missed " + result.routerOverrunPackets()

@@ -56,6 +56,7 @@ public record NetworksReport(
      * @param sourceCopies the IP bytes that the source sent, divided by the file size; one copy is about 1.04
      * @param duplicateShare the share of the received payload that the recipients already had; null if unknown
      * @param hosts the source first
+     * @param cpuBusyShare the share of the whole machine's CPU time that was in use, 0 to 1
      * @param routerStallMillis the longest time for which the emulated network forwarded nothing; about 1 if it always had a CPU
      * @param routerOverrunPackets packets that the emulated network lost unintentionally
      */
@@ -67,6 +68,7 @@ public record NetworksReport(
             double sourceCopies,
             @Nullable Double duplicateShare,
             List<HostResult> hosts,
+            double cpuBusyShare,
             long routerStallMillis,
             long routerOverrunPackets) {}
 

@@ -33,7 +33,7 @@ final class ShapedNetwork implements BenchHosts {
         List<String> runner = new ArrayList<>(underlay.onSwitch());
         // A router that waits for a CPU adds delay.
         runner.addAll(List.of("nice", "-n", "-20"));
-        router = fleet.startAsNode("router", RouterPart.class, runner);
+        router = fleet.start("router", RouterPart.class, List.of(PartFleet.COMPILE_QUICKLY, "-Xmn16m"), runner);
         List<String> endpoints = new ArrayList<>();
         for (int host = 0; host < shape.hosts().size(); host++) {
             endpoints.add(underlay.address(host));

@@ -3,9 +3,12 @@ package dev.banyan.bench.distribute;
 import dev.banyan.bench.live.BenchException;
 import dev.banyan.bench.live.Pause;
 import dev.banyan.sim.NetworkShape;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -17,6 +20,26 @@ import java.util.stream.IntStream;
 /** Times one transfer on a {@link ShapedNetwork}, applies the shape's rate changes, and verifies the copies. Not thread-safe. */
 final class TimedTransfer {
     private static final Duration POLL = Duration.ofMillis(20);
+
+    /** The CPU time of the whole machine since it started. */
+    private record CpuTicks(long busy, long total) {
+        static CpuTicks read() {
+            try {
+                // "cpu", then user, nice, system, idle, iowait, irq, softirq and steal.
+                String[] fields = Files.readString(Path.of("/proc/stat")).split("\\s+", 10);
+                long[] ticks =
+                        Arrays.stream(fields, 1, 9).mapToLong(Long::parseLong).toArray();
+                long total = Arrays.stream(ticks).sum();
+                return new CpuTicks(total - ticks[3] - ticks[4], total);
+            } catch (IOException e) {
+                throw new BenchException("cannot read the CPU time: " + e, e);
+            }
+        }
+
+        double busyShareSince(CpuTicks before) {
+            return (double) (busy - before.busy) / Math.max(1, total - before.total);
+        }
+    }
 
     private final NetworkShape shape;
     private final ShapedNetwork network;
@@ -37,7 +60,9 @@ final class TimedTransfer {
      */
     NetworksReport.Result run(Path file, DoubleSupplier limitSeconds) {
         RouterPart.Counters before = network.counters();
+        CpuTicks cpuBefore = CpuTicks.read();
         double seconds = await(distributor.send(file), limitSeconds);
+        double cpuBusyShare = CpuTicks.read().busyShareSince(cpuBefore);
         RouterPart.Counters after = network.counters();
         for (int host : arrivalSeconds.keySet()) {
             Crew.check(
@@ -60,6 +85,7 @@ final class TimedTransfer {
                 hosts.get(0).sentCopies(),
                 distributor.duplicateShare().map(NetworksReport::round).orElse(null),
                 hosts,
+                NetworksReport.round(cpuBusyShare),
                 TimeUnit.NANOSECONDS.toMillis(after.stallNanosMax()),
                 after.overrunPackets() - before.overrunPackets());
     }

@@ -16,7 +16,7 @@ class NetworksReportTest {
     }
 
     private static NetworksReport.Result result(double seconds) {
-        return new NetworksReport.Result(seconds, seconds >= 24, seconds / 12, 1, null, List.of(), 1, 0);
+        return new NetworksReport.Result(seconds, seconds >= 24, seconds / 12, 1, null, List.of(), 0.5, 1, 0);
     }
 
     @Test
