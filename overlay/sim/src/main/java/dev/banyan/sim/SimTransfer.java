@@ -35,6 +35,8 @@ public final class SimTransfer implements SimLinks.Owner {
 
         void linksWanted(TransferHeader header);
 
+void peersWanted(TransferHeader header);
+
         void streamEnds(TransferHeader header);
 
         void progressed(TransferHeader header, MemberState state);
@@ -61,7 +63,12 @@ public final class SimTransfer implements SimLinks.Owner {
     /** Of every file: nothing here has content. */
     private static final String DIGEST = "0".repeat(64);
 
-    private final SimShell shell;
+    /** Members that pull exchange hundreds of reports a second. A decision after each would dominate the cost of a simulation. */
+private static final long GATHER_NANOS = 20_000_000;
+
+private static final long UNKNOWN = Long.MIN_VALUE;
+
+private final SimShell shell;
     private final SimLinks simLinks;
     private final SimDisk disk;
     /** What there was of the file; of fetched content, what there is. */
@@ -70,6 +77,7 @@ public final class SimTransfer implements SimLinks.Owner {
     private final RandomGenerator random;
     private final TransferCore core;
     private boolean batchOpen;
+private long wakeNanos = UNKNOWN;
     private final CoreInspection inside;
     private final boolean isSource;
     private final long lowWaterBytes;
@@ -209,6 +217,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     private void carryOut(List<TransferEffect> effects) {
+wakeNanos = UNKNOWN;
         for (TransferEffect effect : effects) {
             effect.accept(runner);
         }
@@ -226,7 +235,23 @@ public final class SimTransfer implements SimLinks.Owner {
         carryOut(core.batch(shell.now(), call));
     }
 
-    void planned(List<Optional<NodeId>> parents) {
+    private static boolean isGossip(BulkFrame frame) {
+return frame instanceof BulkFrame.HaveList || frame instanceof BulkFrame.Status || frame instanceof BulkFrame.Decline;
+}
+
+/** As {@link #batch}, but the core decides only with its next input, or after {@link #GATHER_NANOS}. */
+private void gather(TransferCore.Call call) {
+long dueNanos = Math.min(nextWakeNanos(), shell.now() + GATHER_NANOS);
+carryOut(core.batch(shell.now(), call));
+wakeNanos = dueNanos;
+}
+
+long nextWakeNanos() {
+if (wakeNanos == UNKNOWN) { wakeNanos = core.nextWakeNanos(); }
+return wakeNanos;
+}
+
+void planned(List<Optional<NodeId>> parents) {
         carryOut(core.planned(shell.now(), parents));
     }
 
@@ -239,7 +264,7 @@ public final class SimTransfer implements SimLinks.Owner {
     }
 
     void tick() {
-        if (core.nextWakeNanos() <= shell.now()) {
+        if (nextWakeNanos() <= shell.now()) {
             carryOut(core.tick(shell.now()));
         }
     }
@@ -286,7 +311,9 @@ public final class SimTransfer implements SimLinks.Owner {
         if (bulk == null) {
             return;
         }
-        if (message instanceof SimWire.Control control) {
+        if (message instanceof SimWire.Control control && isGossip(control.frame())) {
+gather((present, now) -> present.frameReceived(now, bulk.number, control.frame()));
+} else if (message instanceof SimWire.Control control) {
             carryOut(core.frameReceived(shell.now(), bulk.number, control.frame()));
         } else if (message instanceof SimWire.Page page) {
             carryOut(core.pageReceived(shell.now(), bulk.number, page.page(), page.bytes(), ++lastHandle));
@@ -556,6 +583,18 @@ public final class SimTransfer implements SimLinks.Owner {
         public void linksWanted(TransferEffect.LinksWanted effect) {
             shell.after(0, () -> listener.linksWanted(core.header()));
         }
+
+@Override
+public void peersWanted(TransferEffect.PeersWanted effect) { shell.after(0, () -> listener.peersWanted(core.header())); }
+
+@Override
+public void checkPath(TransferEffect.CheckPath effect) {
+// By then, an unlimited link has drained.
+shell.after(1, () -> {
+Bulk bulk = byNumber.get(effect.link());
+if (bulk != null && !bulk.unsent.isEmpty()) { batch((present, now) -> present.pathLimited(now, effect.link())); }
+});
+}
 
         @Override
         public void measured(TransferEffect.Measured effect) {

@@ -180,7 +180,7 @@ public final class SimTransfers implements SimTransfer.Listener {
         long next = Long.MAX_VALUE;
         if (!transfers.isEmpty()) {
             for (SimTransfer transfer : transfers.values()) {
-                next = Math.min(next, transfer.core().nextWakeNanos());
+                next = Math.min(next, transfer.nextWakeNanos());
             }
         }
         return next;
@@ -270,6 +270,9 @@ public final class SimTransfers implements SimTransfer.Listener {
     public void linksWanted(TransferHeader header) {
         tell((directory, now) -> directory.bulkLinksWanted(now, header.id()));
     }
+
+@Override
+public void peersWanted(TransferHeader header) { tell((directory, now) -> directory.peersWanted(now, header.id())); }
 
     @Override
     public void streamEnds(TransferHeader header) {

@@ -33,11 +33,18 @@ final class BulkCodec {
     static final int PAGES_WANTED = FrameTypes.BULK_CONTROL_FIRST + 8;
     static final int COMPRESSION_QUERY = FrameTypes.BULK_CONTROL_FIRST + 9;
     static final int COMPRESSION_REPLY = FrameTypes.BULK_CONTROL_FIRST + 10;
+static final int STATUS = FrameTypes.BULK_CONTROL_FIRST + 11;
+static final int PULL = FrameTypes.BULK_CONTROL_FIRST + 12;
+static final int DECLINE = FrameTypes.BULK_CONTROL_FIRST + 13;
+static final int HAVE_LIST = FrameTypes.BULK_CONTROL_FIRST + 14;
     static final int CHUNK = FrameTypes.BULK_CHUNK_FIRST;
     /** Among the long frames because that of the most chunks, each with a page of its own, has 256 KiB. */
     static final int HAVE_MAP = FrameTypes.BULK_CHUNK_FIRST + 1;
     /** See {@link ChunkCompression}. */
     static final int COMPRESSED_CHUNK = FrameTypes.BULK_CHUNK_FIRST + 2;
+
+/** The leading bytes of the next chunk frame; see {@link ChunkFragments}. */
+static final int FRAGMENT = FrameTypes.BULK_CHUNK_FIRST + 3;
 
     /** Bytes in front of the content of a page or chunk. */
     static final int INDEX_BYTES = 4;
@@ -59,7 +66,7 @@ final class BulkCodec {
 
     /** Whether this version knows frames of that type. */
     static boolean knows(int type) {
-        return (type >= HAVE && type <= COMPRESSION_REPLY) || (type >= CHUNK && type <= COMPRESSED_CHUNK);
+        return (type >= HAVE && type <= HAVE_LIST) || (type >= CHUNK && type <= COMPRESSED_CHUNK);
     }
 
     /**
@@ -96,16 +103,16 @@ final class BulkCodec {
 
     private DecodedFrame read(int type, ByteBuf in) throws Refused {
         return switch (type) {
-            case HAVE_MAP ->
-                new DecodedFrame.Control(
-                        new BulkFrame.HaveMap(
-                                bitmap(in, "chunks", header.chunkCount()), bitmap(in, "pages", header.pageCount())),
-                        in.isReadable() ? CompressionSupport.of(in.readUnsignedByte()) : CompressionSupport.NO);
+            case HAVE_MAP -> haveMap(in);
             case HAVE -> have(in);
-            case UPSTREAM -> upstream(in);
+            case UPSTREAM -> new DecodedFrame.Control(new BulkFrame.Upstream(stripes(in, "upstream")));
             case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(sum(in, "stopped")));
             case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(sum(in, "grant")));
-            case REQUEST -> request(in);
+            case REQUEST -> new DecodedFrame.Control(new BulkFrame.Request(indexes(in, "request")));
+case PULL -> new DecodedFrame.Control(new BulkFrame.Pull(indexes(in, "pull")));
+case DECLINE -> new DecodedFrame.Control(new BulkFrame.Decline(indexes(in, "decline")));
+case HAVE_LIST -> new DecodedFrame.Control(new BulkFrame.HaveList(indexes(in, "have-list")));
+case STATUS -> new DecodedFrame.Control(new BulkFrame.Status(stripes(in, "status"), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean()));
             case PURE_RELAY -> new DecodedFrame.Control(new BulkFrame.PureRelay());
             case END -> end(in);
             case PAGES_WANTED ->
@@ -120,7 +127,14 @@ final class BulkCodec {
         };
     }
 
-    private DecodedFrame have(ByteBuf in) throws Refused {
+    private DecodedFrame haveMap(ByteBuf in) throws Refused {
+Bitmap chunks = bitmap(in, "chunks", header.chunkCount());
+Bitmap pages = bitmap(in, "pages", header.pageCount());
+CompressionSupport compression = in.isReadable() ? CompressionSupport.of(in.readUnsignedByte()) : CompressionSupport.NO;
+return new DecodedFrame.Control(new BulkFrame.HaveMap(chunks, pages, in.isReadable() && in.readBoolean()), compression);
+}
+
+private DecodedFrame have(ByteBuf in) throws Refused {
         int first = index(in, "have", header.chunkCount());
         int last = index(in, "have", header.chunkCount());
         if (first > last) {
@@ -129,32 +143,32 @@ final class BulkCodec {
         return new DecodedFrame.Control(new BulkFrame.Have(first, last));
     }
 
-    private DecodedFrame upstream(ByteBuf in) throws Refused {
+    private static StripeSet stripes(ByteBuf in, String what) throws Refused {
         int count = in.readUnsignedByte();
         long stripes = in.readLong();
         try {
-            return new DecodedFrame.Control(new BulkFrame.Upstream(new StripeSet(count, stripes)));
+            return new StripeSet(count, stripes);
         } catch (IllegalArgumentException e) {
-            throw new Refused("upstream: " + e.getMessage());
+            throw new Refused(what + ": " + e.getMessage());
         }
     }
 
-    private DecodedFrame request(ByteBuf in) throws Refused {
+    private List<Integer> indexes(ByteBuf in, String what) throws Refused {
         int count = in.readUnsignedShort();
         if (count == 0 || count > REQUEST_MAX) {
-            throw new Refused("request of " + count + " chunks; the valid range is 1 to " + REQUEST_MAX);
+            throw new Refused(what + " of " + count + " chunks; the valid range is 1 to " + REQUEST_MAX);
         }
         List<Integer> indexes = new ArrayList<>(Math.min(count, in.readableBytes() / INDEX_BYTES));
         int before = -1;
         for (int i = 0; i < count; i++) {
-            int index = index(in, "request", header.chunkCount());
+            int index = index(in, what, header.chunkCount());
             if (index <= before) {
-                throw new Refused("request is out of order: chunk " + index + " after " + before);
+                throw new Refused(what + " is out of order: chunk " + index + " after " + before);
             }
             indexes.add(index);
             before = index;
         }
-        return new DecodedFrame.Control(new BulkFrame.Request(indexes));
+        return indexes;
     }
 
     private static DecodedFrame end(ByteBuf in) throws Refused {
@@ -296,6 +310,18 @@ final class BulkCodec {
         public Integer pagesWanted(BulkFrame.PagesWanted frame) {
             return PAGES_WANTED;
         }
+
+@Override
+public Integer status(BulkFrame.Status frame) { return STATUS; }
+
+@Override
+public Integer pull(BulkFrame.Pull frame) { return PULL; }
+
+@Override
+public Integer decline(BulkFrame.Decline frame) { return DECLINE; }
+
+@Override
+public Integer haveList(BulkFrame.HaveList frame) { return HAVE_LIST; }
     };
 
     private record Encoder(ByteBufAllocator allocator, CompressionSupport compression)
@@ -305,12 +331,12 @@ final class BulkCodec {
             byte[] chunks = frame.chunks().toBytes();
             byte[] pages = frame.pages().toBytes();
             return allocator
-                    .buffer(2 * Integer.BYTES + chunks.length + pages.length + 1)
+                    .buffer(2 * Integer.BYTES + chunks.length + pages.length + 2)
                     .writeInt(frame.chunks().size())
                     .writeBytes(chunks)
                     .writeInt(frame.pages().size())
                     .writeBytes(pages)
-                    .writeByte(compression.code());
+                    .writeByte(compression.code()).writeBoolean(frame.supportsPulls());
         }
 
         @Override
@@ -319,12 +345,14 @@ final class BulkCodec {
         }
 
         @Override
-        public ByteBuf upstream(BulkFrame.Upstream frame) {
-            return allocator
-                    .buffer(1 + Long.BYTES)
-                    .writeByte(frame.stripes().count())
-                    .writeLong(frame.stripes().stripes());
-        }
+        public ByteBuf upstream(BulkFrame.Upstream frame) { return stripes(frame.stripes()); }
+
+@Override
+public ByteBuf status(BulkFrame.Status frame) {
+return stripes(frame.pulled()).writeBoolean(frame.serves()).writeBoolean(frame.lagging()).writeBoolean(frame.saturated()).writeBoolean(frame.backlogged());
+}
+
+private ByteBuf stripes(StripeSet set) { return allocator.buffer(2 * Long.BYTES).writeByte(set.count()).writeLong(set.stripes()); }
 
         @Override
         public ByteBuf stopped(BulkFrame.Stopped frame) {
@@ -337,13 +365,24 @@ final class BulkCodec {
         }
 
         @Override
-        public ByteBuf request(BulkFrame.Request frame) {
-            int count = frame.indexes().size();
+        public ByteBuf request(BulkFrame.Request frame) { return indexes(frame.indexes()); }
+
+@Override
+public ByteBuf pull(BulkFrame.Pull frame) { return indexes(frame.indexes()); }
+
+@Override
+public ByteBuf decline(BulkFrame.Decline frame) { return indexes(frame.indexes()); }
+
+@Override
+public ByteBuf haveList(BulkFrame.HaveList frame) { return indexes(frame.indexes()); }
+
+private ByteBuf indexes(List<Integer> indexes) {
+int count = indexes.size();
             if (count == 0 || count > REQUEST_MAX) {
                 throw new IllegalArgumentException("a request must have 1 to " + REQUEST_MAX + " indexes: " + count);
             }
             ByteBuf out = allocator.buffer(2 + count * INDEX_BYTES).writeShort(count);
-            frame.indexes().forEach(out::writeInt);
+            indexes.forEach(out::writeInt);
             return out;
         }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.transfer.BulkFrame;
 import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkListener;
@@ -43,10 +44,13 @@ final class BulkLinkPort implements LinkListener {
     private final NodeId peer;
     private final LinkRole role;
     private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
+private final ChunkSender.Progress sending = new ChunkSender.Progress();
+private final ChunkFragments fragments;
     private final Optional<Remote> remote;
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
-    private long inboxBytes;
+    private boolean acceptsFragments;
+private long inboxBytes;
     private int number = -1;
     private @Nullable Link link;
 
@@ -59,6 +63,7 @@ final class BulkLinkPort implements LinkListener {
         this.loop = wiring.loop();
         this.peer = peer;
         this.role = role;
+this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
         this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
         Stream<Pacer> limits =
                 parts.file().isOriginal() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
@@ -83,6 +88,18 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public void received(Link from, Frame frame) {
+if (!fragments.concerns(frame)) {
+receivedWhole(from, frame);
+} else if (fragments.fits(frame)) {
+Frame whole = fragments.add(frame);
+if (whole != null) { receivedWhole(from, whole); }
+} else {
+frame.release();
+refuse(from, "the fragments of a chunk exceed the chunk size");
+}
+}
+
+private void receivedWhole(Link from, Frame frame) {
         if (!BulkCodec.knows(frame.type())) {
             frame.release();
             from.ignored();
@@ -95,6 +112,7 @@ final class BulkLinkPort implements LinkListener {
             public void control(DecodedFrame.Control control) {
                 payload.release();
                 compression.stated(control.compression());
+acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
                 handOver(from, CONTROL_COST_BYTES, EMPTY, () -> links.received(BulkLinkPort.this, control.frame()));
             }
 
@@ -170,6 +188,7 @@ final class BulkLinkPort implements LinkListener {
 
     @Override
     public void closed(LinkEnd end) {
+fragments.close();
         driver.execute(() -> links.closed(this, end));
     }
 
@@ -224,4 +243,9 @@ final class BulkLinkPort implements LinkListener {
     Deque<ChunkSender.Outgoing> outbox() {
         return outbox;
     }
+
+ChunkSender.Progress sending() { return sending; }
+
+/** Whether the peer reassembles {@link ChunkFragments}. */
+boolean acceptsFragments() { return acceptsFragments; }
 }

@@ -104,7 +104,7 @@ final class BulkLinkPorts {
 
     void received(BulkLinkPort port, BulkFrame frame) {
         TransferCore.Call call = (core, now) -> core.frameReceived(now, port.number(), frame);
-        if (frame instanceof BulkFrame.Have || frame instanceof BulkFrame.Grant) {
+        if (frame.isFrequent()) {
             driver.batch(call);
         } else {
             driver.handle(call);

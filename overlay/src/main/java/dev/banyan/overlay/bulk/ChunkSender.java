@@ -13,11 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the chunks that the core hands out: from memory, else from the file, read and compressed once for all links that wait for the
- * same chunk. A link gets its next chunk only while it is writable; the core counts a chunk as sent when the link has
- * taken it. Used on the transfer's event loop only.
+ * same chunk. A link gets its next chunk only while it is writable; the core counts a chunk as sent when the link is
+ * writable again. Used on the transfer's event loop only.
  */
 final class ChunkSender {
-    private final TransferRunner.Wiring wiring;
+    /** A link whose last chunk took longer than this gets the next one in fragments. */
+private static final long SLOW_CHUNK_NANOS = 200_000_000;
+
+private final TransferRunner.Wiring wiring;
     private final CompressionPolicy policy;
     private final TransferFile file;
     private final DiskQueue disk;
@@ -37,7 +40,20 @@ final class ChunkSender {
         this.calls = parts.driver()::batch;
     }
 
-    /** One chunk on its way to one link. */
+    /** How far a link is with the chunk that it is sending. */
+static final class Progress {
+/** The bytes that the link has yet to take. */
+private @Nullable ByteBuf rest;
+
+/** Reports the chunk to the core; null while the link has none. */
+private TransferCore.@Nullable Call done;
+
+private int frameType;
+private long beganNanos;
+private boolean slow = true;
+}
+
+/** One chunk on its way to one link. */
     static final class Outgoing {
         private final BulkLinkPort port;
         private final int index;
@@ -88,31 +104,56 @@ final class ChunkSender {
             port.outbox().forEach(this::considerCompression);
         }
         Outgoing next = port.outbox().peek();
-        while (next != null && next.frame != null && !next.awaitsCompression && link.writable()) {
+        while (finishCurrent(port, link) && next != null && next.frame != null && !next.awaitsCompression) {
             if (next.compressed != null && port.compression().peer() == CompressionSupport.UNKNOWN) {
                 port.compression().ask(link);
                 break;
             }
-            transmit(link, next, next.frame);
+            begin(next, next.frame);
             next = port.outbox().peek();
         }
-        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), next != null && !link.writable());
+        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), (next != null || port.sending().done != null) && !link.writable());
     }
 
-    private void transmit(Link link, Outgoing first, ByteBuf plain) {
+    /** Continues the link's current chunk, and returns whether the link can take another. */
+private boolean finishCurrent(BulkLinkPort port, Link link) {
+Progress current = port.sending();
+while (current.rest != null && link.writable()) {
+ByteBuf rest = current.rest;
+if (current.slow && port.acceptsFragments() && rest.readableBytes() >= 2 * ChunkFragments.FRAGMENT_BYTES) {
+link.send(BulkCodec.FRAGMENT, rest.readSlice(ChunkFragments.FRAGMENT_BYTES));
+} else {
+current.rest = null;
+link.send(current.frameType, rest);
+rest.release();
+}
+}
+TransferCore.Call done = current.done;
+if (done != null && current.rest == null && link.writable()) {
+current.done = null;
+current.slow = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
+calls.accept(done);
+}
+return current.done == null && link.writable();
+}
+
+private void begin(Outgoing first, ByteBuf plain) {
         BulkLinkPort port = first.port;
         port.outbox().remove();
         ByteBuf compressed = port.compression().isPossible() ? first.compressed : null;
         ByteBuf frame = compressed == null ? plain : compressed;
         int wireBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
-        link.send(compressed == null ? BulkCodec.CHUNK : BulkCodec.COMPRESSED_CHUNK, frame);
+        Progress current = port.sending();
+current.frameType = compressed == null ? BulkCodec.CHUNK : BulkCodec.COMPRESSED_CHUNK;
+current.rest = frame.retainedSlice();
+current.beganNanos = wiring.nanoClock().getAsLong();
         meter.sent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
         policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
         policy.sent(wireBytes);
         first.drop();
-        calls.accept((core, now) -> compressed == null
+        current.done = (core, now) -> compressed == null
                 ? core.sendDone(now, port.number(), first.index)
-                : core.compressedSendDone(now, port.number(), first.index, wireBytes, policy.areLinksSlow()));
+                : core.compressedSendDone(now, port.number(), first.index, wireBytes, policy.areLinksSlow());
     }
 
     /** A plain chunk is considered again while it waits, because its link may turn out to be slow. */
@@ -165,6 +206,9 @@ final class ChunkSender {
     void dropAll(BulkLinkPort port) {
         port.outbox().forEach(Outgoing::drop);
         port.outbox().clear();
+Progress current = port.sending();
+if (current.rest != null) { current.rest.release(); current.rest = null; }
+current.done = null;
         policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
     }
 

@@ -199,6 +199,15 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         wiring.listener().linksWanted();
     }
 
+@Override
+public void peersWanted(TransferEffect.PeersWanted effect) { wiring.listener().peersWanted(); }
+
+@Override
+public void checkPath(TransferEffect.CheckPath effect) {
+Link link = linkOf(effect.link());
+if (link != null && link.isPathLimited()) { driver.batch((core, now) -> core.pathLimited(now, effect.link())); }
+}
+
     @Override
     public void measured(TransferEffect.Measured effect) {
         wiring.listener().measured(effect.rate());

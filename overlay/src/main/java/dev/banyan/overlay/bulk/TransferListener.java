@@ -73,6 +73,9 @@ public interface TransferListener {
     /** Others take from this node what it does not have: it needs links to all its neighbours that may. */
     void linksWanted();
 
+/** This node has begun to pull, and needs links to more holders. */
+default void peersWanted() {}
+
     /** Everything is given back: links are closing, the file is closed, no buffer is held. */
     void ended();
 }

@@ -608,6 +608,9 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             pass((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
         }
 
+@Override
+public void peersWanted() { pass((coordinator, now) -> coordinator.peersWanted(now, id)); }
+
         @Override
         public void ended() {
             // Before a successor that waits for this transfer can commit.

@@ -17,7 +17,7 @@ final class Kernel {
     final Network network;
     final Uplinks uplinks = new Uplinks(timeline);
     final Links links;
-    private final LinkSender sender;
+    final LinkSender sender;
     final Checks checks;
     private final EffectRunner runner = new EffectRunner();
     private @Nullable NodeState[] nodes = new @Nullable NodeState[64];

@@ -126,7 +126,7 @@ final class MemberTracker {
         return all == null || plan == null || member == null
                 ? Optional.empty()
                 : Optional.of(
-                        Route.of(plan, member, transfer.recipientTest().test(node), other -> !all.containsKey(other)));
+                        Route.of(plan, member, transfer.recipientTest().test(node), other -> !all.containsKey(other)).withPullPeers(plan, member.site(), transfer.header));
     }
 
     /** Those of {@link #members} that are to get the file, its source, and the extra relays that they need. */

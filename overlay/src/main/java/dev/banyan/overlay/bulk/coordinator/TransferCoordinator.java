@@ -183,7 +183,14 @@ public final class TransferCoordinator {
         return update(nowNanos);
     }
 
-    /** How far this node itself is; what {@link TransferEffect.Progressed} says. */
+    /** This node has begun to pull; see {@link TransferEffect.PeersWanted}. */
+public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
+TransferRecord transfer = transfers.get(id);
+if (transfer != null) { upstreams.addPullPeers(transfer, nowNanos); }
+return update(nowNanos);
+}
+
+/** How far this node itself is; what {@link TransferEffect.Progressed} says. */
     public List<CoordinatorEffect> localState(long nowNanos, TransferId id, MemberState state) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {

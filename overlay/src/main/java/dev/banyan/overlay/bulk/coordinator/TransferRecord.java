@@ -46,7 +46,10 @@ final class TransferRecord {
     final TreeMap<NodeId, String> plannedParents = new TreeMap<>();
     /** Who is to push each stripe to this node as things are: the parents of the plan, or backups. */
     List<Optional<NodeId>> upstreams = List.of();
-    /** Those that were such and could not be reached when it was last tried. */
+    /** Whether this node pulls, and therefore also dials its {@link Routing#pullPeers}. */
+boolean pulls;
+
+/** Those that were such and could not be reached when it was last tried. */
     final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
     /** Members of the plan to which a bulk link has been open. */
     final TreeSet<NodeId> reachedPeers = new TreeSet<>();

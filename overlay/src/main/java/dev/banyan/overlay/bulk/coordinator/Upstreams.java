@@ -90,7 +90,13 @@ final class Upstreams {
         }
     }
 
-    private void aimAnew(TransferRecord transfer, long nowNanos) {
+    /** Dials more holders from now on. */
+void addPullPeers(TransferRecord transfer, long nowNanos) {
+transfer.pulls = true;
+aimAnew(transfer, nowNanos);
+}
+
+private void aimAnew(TransferRecord transfer, long nowNanos) {
         Routing routing = transfer.routing;
         if (routing == null) {
             return;
@@ -176,7 +182,11 @@ final class Upstreams {
             upstream.filter(backup -> !parents.contains(backup) && !routing.isChild(backup))
                     .ifPresent(backup -> dial(transfer, routing, backup));
         }
-        if (transfer.upstreams.contains(Optional.<NodeId>empty())) {
+        Optional<List<Routing.Peer>> pullPeers = transfer.pulls ? routing.pullPeers(transfer.header) : Optional.of(List.of());
+for (Routing.Peer peer : pullPeers.orElse(List.of())) {
+if (!transfer.avoidedUpstreams.contains(peer.node())) { transfer.plannedParents.put(peer.node(), peer.dataAddress()); }
+}
+if (transfer.upstreams.contains(Optional.<NodeId>empty()) || pullPeers.isEmpty()) {
             transfer.routes.askAt(nowNanos);
         }
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.plan;
 
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import java.util.List;
@@ -28,7 +29,10 @@ public interface Routing {
     /** The members that a source which only dials out must dial. */
     List<NodeId> childrenToDial(Set<NodeId> lost);
 
-    /** Empty if this part of the plan does not name the member. */
+    /** The further members to dial while this member pulls; empty if it must ask the root for them. */
+Optional<List<Peer>> pullPeers(TransferHeader header);
+
+/** Empty if this part of the plan does not name the member. */
     Optional<Peer> peer(NodeId node);
 
     /** Returns the view of a member that has the whole plan. */
@@ -59,6 +63,9 @@ public interface Routing {
             }
 
             @Override
+public Optional<List<Peer>> pullPeers(TransferHeader header) { return Optional.of(plan.pullPeers().of(self, site, header)); }
+
+@Override
             public Optional<Peer> peer(NodeId node) {
                 return plan.seatOf(node)
                         .map(plan.seats()::get)

@@ -28,6 +28,8 @@ public final class StripePlan {
     /** Built when first needed, since most plans are followed without a loss. */
     private @Nullable Substitutes substitutes;
 
+private @Nullable PullPeers pullPeers;
+
     /**
      * @param version which plan is the newer one
      * @param seats the members, the source among them; all have as many parents, else {@link IllegalArgumentException}
@@ -145,7 +147,12 @@ public final class StripePlan {
                 : substitutes().forNewcomer(own.node(), own.siteOrNone(), stripe, lost);
     }
 
-    Substitutes substitutes() {
+    PullPeers pullPeers() {
+if (pullPeers == null) { pullPeers = new PullPeers(this); }
+return pullPeers;
+}
+
+Substitutes substitutes() {
         if (substitutes == null) {
             substitutes = new Substitutes(seats);
         }

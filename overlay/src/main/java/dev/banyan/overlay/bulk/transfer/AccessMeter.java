@@ -61,7 +61,7 @@ final class AccessMeter {
     }
 
     private boolean waits(BulkPeer link) {
-        return link.downstream.toPushCount() > 0 && link.downstream.unsentCount() >= state.settings.unsentChunksLimit();
+        return link.downstream.toPushCount() > 0 && !state.load.hasRoom(link);
     }
 
     private void tell() {

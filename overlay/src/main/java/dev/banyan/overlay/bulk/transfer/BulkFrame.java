@@ -12,12 +12,22 @@ public sealed interface BulkFrame {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
     <R> R accept(Visitor<R> visitor);
 
-    /**
+/** Whether frames of this kind accompany every few chunks, so that the shell should pass them in a {@link TransferCore#batch}. */
+default boolean isFrequent() {
+return this instanceof Have || this instanceof HaveList || this instanceof Grant || this instanceof Pull;
+}
+
+/**
      * All chunks the sender has verified and all digest pages it holds; the first frame of a link in both directions. Replaces
      * what was said before, so a later one may take chunks back. Both have the size of the file; of a stream, whose end not all know at the
      * same time, they go up to the last one that is there.
+     *
+     * @param supportsPulls whether the sender understands {@link Status}, {@link Pull}, {@link Decline} and {@link HaveList}
      */
-    record HaveMap(Bitmap chunks, Bitmap pages) implements BulkFrame {
+    record HaveMap(Bitmap chunks, Bitmap pages, boolean supportsPulls) implements BulkFrame {
+/** The have-map of a transfer without pulls. */
+public HaveMap(Bitmap chunks, Bitmap pages) { this(chunks, pages, false); }
+
         @Override
         public <R> R accept(Visitor<R> visitor) {
             return visitor.haveMap(this);
@@ -136,7 +146,47 @@ public sealed interface BulkFrame {
         }
     }
 
-    /** One method per kind. */
+    /**
+     * The sender's load. It replaces the previous status, which initially is {@link #NONE}.
+     *
+     * @param pulled the stripes that the sender pulls; from the source, all stripes once it has left the plan
+     * @param serves whether the receiver may send {@link Pull}
+     * @param lagging whether the stripes that the sender pushes on this link have fallen behind
+     * @param saturated whether the sender's uplink is full
+     * @param backlogged whether the sender receives new chunks from the source faster than it can forward them
+     */
+record Status(StripeSet pulled, boolean serves, boolean lagging, boolean saturated, boolean backlogged) implements BulkFrame {
+static final Status NONE = new Status(StripeSet.NONE, false, false, false, false);
+
+@Override
+public <R> R accept(Visitor<R> visitor) { return visitor.status(this); }
+}
+
+/** Requests chunks at low priority and outside the credit. The response to each is the chunk or a {@link Decline}. The indexes ascend. */
+record Pull(List<Integer> indexes) implements BulkFrame {
+public Pull { indexes = List.copyOf(indexes); }
+
+@Override
+public <R> R accept(Visitor<R> visitor) { return visitor.pull(this); }
+}
+
+/** Refuses chunks of a {@link Pull}. The indexes ascend. */
+record Decline(List<Integer> indexes) implements BulkFrame {
+public Decline { indexes = List.copyOf(indexes); }
+
+@Override
+public <R> R accept(Visitor<R> visitor) { return visitor.decline(this); }
+}
+
+/** A {@link Have} for scattered chunks. The indexes ascend. */
+record HaveList(List<Integer> indexes) implements BulkFrame {
+public HaveList { indexes = List.copyOf(indexes); }
+
+@Override
+public <R> R accept(Visitor<R> visitor) { return visitor.haveList(this); }
+}
+
+/** One method per kind. */
     interface Visitor<R> {
         R haveMap(HaveMap frame);
 
@@ -155,5 +205,13 @@ public sealed interface BulkFrame {
         R end(End frame);
 
         R pagesWanted(PagesWanted frame);
+
+R status(Status frame);
+
+R pull(Pull frame);
+
+R decline(Decline frame);
+
+R haveList(HaveList frame);
     }
 }

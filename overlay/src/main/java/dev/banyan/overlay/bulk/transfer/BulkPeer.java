@@ -1,5 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import java.util.LinkedHashMap;
+import java.util.Map;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.BitSet;
@@ -13,7 +15,24 @@ final class BulkPeer {
     /** Whether the peer is in another site. */
     boolean remote;
 
+/** Whether the peer is the source of the transfer. */
+boolean toSource;
+
     final Downstream downstream = new Downstream();
+final LinkLoad load = new LinkLoad();
+
+/** What this node pulls from the peer. */
+final PullWindow pulls = new PullWindow();
+
+/** The chunks that the peer has pulled and that wait for their turn, with their deadlines, oldest first. */
+final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
+
+/** Whether the transfer is planned, and the peer is in this site and supports pulls. */
+boolean sharesLoad;
+
+BulkFrame.Status status = BulkFrame.Status.NONE;
+BulkFrame.Status toldStatus = BulkFrame.Status.NONE;
+
     /** What the peer need not be sent: what it has, was sent, or as a pure relay does not want. */
     final BitSet peerHas = new BitSet();
 
@@ -93,7 +112,13 @@ final class BulkPeer {
         return mapReceived && !suspected;
     }
 
-    /** Whether the peer says that it has the chunk to give. */
+    /** Whether this node may pull from the peer now. */
+boolean serves() { return status.serves() && isUsable() && !pureRelay && badChunks == 0; }
+
+/** Whether the peer pulls any stripe. */
+boolean isPulling() { return !status.pulled().isEmpty(); }
+
+/** Whether the peer says that it has the chunk to give. */
     boolean offers(int index) {
         return !pureRelay && peerHas.get(index);
     }

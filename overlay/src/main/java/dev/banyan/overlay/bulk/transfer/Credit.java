@@ -48,9 +48,11 @@ final class Credit {
 
     private void update(BulkPeer upstream) {
         StripeSet stripes = state.stripesFrom(upstream);
-        if (stripes.isEmpty() || upstream.stopsDue > 0) {
-            return;
-        }
+        if (upstream.stopsDue > 0) { return; }
+if (stripes.isEmpty()) {
+if (state.isDealer(upstream)) { updateDealer(upstream); }
+return;
+}
         long share =
                 (state.windowBytes() / 4 * 3 - state.chunks.unstoredBytes()) / state.stripeCount() * stripes.size();
         long credit = upstream.creditBytes();
@@ -73,7 +75,13 @@ final class Credit {
         }
     }
 
-    /** Returns the part of an extension that the allowance covers. Credit comes in whole chunks, but costs only the bytes that are lacking. */
+    private void updateDealer(BulkPeer source) {
+long share = state.windowBytes() / 4;
+long extension = Math.min(share - source.creditBytes(), state.freeBytes());
+if (extension >= Math.max(state.header.chunkBytes(), share / 4)) { grant(source, extension); }
+}
+
+/** Returns the part of an extension that the allowance covers. Credit comes in whole chunks, but costs only the bytes that are lacking. */
     private long pay(BulkPeer upstream, StripeSet stripes, long extension) {
         long chunk = state.header.chunkBytes();
         long credit = upstream.creditBytes();
@@ -118,7 +126,7 @@ final class Credit {
     /** Unused credit of links that are not the upstream and not about to give theirs back. */
     private long pullCreditBytes() {
         return state.links.values().stream()
-                .filter(link -> !state.isUpstream(link) && link.stopsDue == 0)
+                .filter(link -> !state.isUpstream(link) && !state.isDealer(link) && link.stopsDue == 0)
                 .mapToLong(BulkPeer::creditBytes)
                 .sum();
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import java.util.TreeMap;
 import java.util.BitSet;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -16,7 +17,10 @@ final class Downstream {
     private final BitSet toPush = new BitSet();
 
     private final BitSet asked = new BitSet();
-    private final TreeSet<Integer> unsent = new TreeSet<>();
+    
+/** The chunks that the link has yet to send, with the credit that each has cost. */
+private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
+
     private final BitSet sent = new BitSet();
     /** All chunks of the stripes that are pushed; null until somebody asks. */
     private @Nullable BitSet ofPushedStripes;
@@ -137,7 +141,7 @@ final class Downstream {
 
     /** Whether the chunk's bytes are still needed for this peer. */
     boolean needs(int index) {
-        return unsent.contains(index) || asked.get(index) || toPush.get(index);
+        return unsent.containsKey(index) || asked.get(index) || toPush.get(index);
     }
 
     /** The next chunk to send, those asked for first, of others only what is below the limit; -1 if there is none. */
@@ -164,16 +168,23 @@ final class Downstream {
         return sentBytes + bytes <= grantBytes;
     }
 
-    void sending(int index, int bytes) {
-        remove(index);
-        unsent.add(index);
-        sent.set(index);
-        sentBytes += bytes;
-    }
+    /** @param creditBytes what the chunk costs; 0 if it was pulled */
+void sending(int index, int creditBytes) {
+remove(index);
+unsent.put(index, creditBytes);
+sent.set(index);
+sentBytes += creditBytes;
+}
+
+/** The index after the highest chunk that was sent. */
+int sentEnd() { return sent.length(); }
+
+/** Whether the chunk is being sent in response to a pull. */
+boolean isSendingPulled(int index) { return unsent.getOrDefault(index, -1) == 0; }
 
     /** Adds to {@code chunks} what waits to be sent to the peer. */
     void addUnsentTo(BitSet chunks) {
-        unsent.forEach(chunks::set);
+        unsent.keySet().forEach(chunks::set);
     }
 
     /** Adds to {@code chunks} all that was sent to the peer and that it did not ask for again. */
@@ -188,17 +199,14 @@ final class Downstream {
 
     /** Removes a chunk from those in flight, and returns whether it was one. */
     boolean sent(int index) {
-        return unsent.remove(index);
+        return unsent.remove(index) != null;
     }
 
     /** The chunk given to {@link #sending} was not sent after all. */
-    boolean notSent(int index, int bytes) {
-        boolean was = unsent.remove(index);
-        if (was) {
-            sent.clear(index);
-            sentBytes -= bytes;
-        }
-        return was;
+    boolean notSent(int index) {
+Integer creditBytes = unsent.remove(index);
+if (creditBytes != null) { sent.clear(index); sentBytes -= creditBytes; }
+return creditBytes != null;
     }
 
     long grantBytes() {

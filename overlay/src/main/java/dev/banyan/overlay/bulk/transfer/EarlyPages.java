@@ -38,7 +38,10 @@ final class EarlyPages {
         return end;
     }
 
-    void update() {
+    /** Whether somebody waits for pages that this node lacks. */
+boolean isWaiting() { return state.pages.nextClearBit(0) < end(); }
+
+void update() {
         int end = end();
         if (end == 0) {
             return;

@@ -39,21 +39,27 @@ final class EvenStripes {
             long stillNanos = link.sentNanos + STILL_NANOS;
             if (!takesAll(link)
                     && first >= 0
-                    && first > lead - chunks(LATE_LINKS, link)
+                    && first > lead - chunks(state, LATE_LINKS, link)
                     && state.nowNanos < stillNanos) {
-                limit = Math.min(limit, first + chunks(AHEAD_LINKS, link));
+                limit = Math.min(limit, first + chunks(state, AHEAD_LINKS, link));
                 wakeNanos = Math.min(wakeNanos, stillNanos);
             }
         }
     }
 
-    /** Who gets the whole file from here is no stripe, and gates nobody. */
+    /** Whether another stripe of the source is as far ahead of this link as it may be, or has been sent completely. */
+static boolean trails(TransferState state, BulkPeer link) {
+int limit = link.downstream.firstToPush() + chunks(state, AHEAD_LINKS, link) - 2 * link.downstream.stripes().count();
+return !takesAll(link) && state.links.values().stream().anyMatch(other -> !other.remote && other.downstream.sentEnd() > limit);
+}
+
+/** Who gets the whole file from here is no stripe, and gates nobody. */
     private static boolean takesAll(BulkPeer link) {
         return link.downstream.pushesAll();
     }
 
     /** Chunks of the file in which a stripe has as many as so many links may hold unsent. */
-    private int chunks(int links, BulkPeer link) {
+    private static int chunks(TransferState state, int links, BulkPeer link) {
         return links
                 * state.settings.unsentChunksLimit()
                 * link.downstream.stripes().count();

@@ -9,14 +9,14 @@ final class Intake {
     private static final int WRONG_LIMITS = 10;
 
     private final TransferState state;
-    private final Pulls pulls;
+    private final Repairs repairs;
     private final AccessMeter meter;
     /** How often each chunk came wrong that has not come right yet. */
     private final TreeMap<Integer, Integer> wrong = new TreeMap<>();
 
-    Intake(TransferState state, Pulls pulls, AccessMeter meter) {
+    Intake(TransferState state, Repairs repairs, AccessMeter meter) {
         this.state = state;
-        this.pulls = pulls;
+        this.repairs = repairs;
         this.meter = meter;
     }
 
@@ -64,8 +64,8 @@ final class Intake {
             state.protocolError(link, fault.get());
             return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
         }
-        link.receivedBytes += bytes;
-        state.inbound.refund(link, bytes - wireBytes);
+        link.receivedBytes += link.pulls.delivered(index, state.nowNanos) ? 0 : bytes;
+state.inbound.refund(link, bytes - wireBytes);
         came(link, state.stripeOf(index));
         link.peerHas.set(index);
         link.news.clear(index);
@@ -81,7 +81,8 @@ final class Intake {
             return drop(handle, TransferEffect.DropReason.NOT_WANTED);
         }
         state.refetch.remove(index);
-        pulls.came(index, number);
+        repairs.came(index, number);
+state.puller.received(index);
         state.chunks.received(index, number);
         state.emit(new TransferEffect.Verify(index, handle, !state.pureRelay));
         return true;
@@ -101,7 +102,7 @@ final class Intake {
             return Optional.of("it sent chunk " + index + " with " + bytes + " bytes instead of "
                     + state.header.chunkLength(index));
         }
-        if (bytes > link.creditBytes()) {
+        if (bytes > link.creditBytes() && !link.pulls.outstanding.containsKey(index)) {
             return Optional.of("it exceeded its credit of " + link.grantedBytes + " bytes");
         }
         if (!state.pages.get(state.header.pageOf(index))) {

@@ -210,7 +210,7 @@ final class LocalCopy {
         if (state.over) {
             return;
         }
-        for (BulkPeer link : List.copyOf(state.links.values())) {
+        for (BulkPeer link : state.links.values()) {
             state.close(link, TransferEffect.CloseCause.TRANSFER_OVER, reason);
         }
         state.over = true;

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import java.util.List;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.BitSet;
 
@@ -11,9 +12,16 @@ final class ProgressNotifier {
     /** Ranges told to one peer at a time; the rest waits for the next interval. */
     private static final int RANGES_MAX = 64;
 
+/** Pulled chunks are scattered, so up to this many are listed in one frame. */
+private static final int LISTED_MAX = 1024;
+
+/** Reports that only inform a peer's choice of rare chunks are sent in one of this many intervals. */
+private static final int LAZY_INTERVALS = 8;
+
     private final TransferState state;
     private long lastFlushNanos;
-    private long toldBytes;
+    private int flushCount;
+private long toldBytes;
     private boolean begun;
 
     ProgressNotifier(TransferState state) {
@@ -30,9 +38,9 @@ final class ProgressNotifier {
             return;
         }
         lastFlushNanos = state.nowNanos;
-        for (BulkPeer link : state.links.values()) {
-            if (isDue(link)) {
-                flush(state, link);
+flushCount++;
+for (BulkPeer link : state.links.values()) {
+            if (isDue(link) && (flushCount % LAZY_INTERVALS == 0 || isUrgent(link))) { flush(state, link);
             }
         }
         if (progressIsDue()) {
@@ -70,7 +78,13 @@ final class ProgressNotifier {
     /** Tells one peer now. @return whether that was all */
     static boolean flush(TransferState state, BulkPeer link) {
         BitSet due = due(state, link);
-        int first = due.nextSetBit(0);
+if (link.sharesLoad && (link.isPulling() || !state.puller.stripes().isEmpty()) && !state.pureRelay && !due.isEmpty() && due.cardinality() <= LISTED_MAX) {
+List<Integer> indexes = due.stream().boxed().toList();
+state.send(link, new BulkFrame.HaveList(indexes));
+indexes.forEach(link.news::clear);
+return true;
+}
+int first = due.nextSetBit(0);
         for (int ranges = 0; first >= 0 && ranges < RANGES_MAX; ranges++) {
             int end = endOfRange(state, link, first);
             state.send(link, new BulkFrame.Have(first, end - 1));
@@ -107,7 +121,14 @@ final class ProgressNotifier {
         return !state.isSource && !state.pureRelay && !state.over && state.chunks.verifiedBytes() != toldBytes;
     }
 
-    private boolean isDue(BulkPeer link) {
-        return !due(state, link).isEmpty();
+    private boolean isUrgent(BulkPeer link) {
+if (!link.isPulling() || state.isUpstream(link)) { return true; }
+BitSet useful = (BitSet) link.news.clone();
+useful.andNot(link.peerHas);
+return !useful.isEmpty();
+}
+
+private boolean isDue(BulkPeer link) {
+        return !link.news.isEmpty() && !due(state, link).isEmpty();
     }
 }

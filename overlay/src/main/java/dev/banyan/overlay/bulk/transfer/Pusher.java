@@ -50,6 +50,8 @@ final class Pusher {
      * @param from the link it came over, which knows; a number of no link if it was not received
      */
     void verified(int index, int from) {
+BulkPeer sender = state.links.get(from);
+if (state.isSource || (sender != null && sender.toSource)) { state.fresh.add(index); }
         for (BulkPeer link : state.links.values()) {
             if (link.mapReceived && !link.peerHas.get(index)) {
                 link.downstream.add(index);
@@ -66,7 +68,7 @@ final class Pusher {
 
     private void pump(BulkPeer link) {
         Downstream downstream = link.downstream;
-        while (link.mapReceived && downstream.unsentCount() < state.settings.unsentChunksLimit()) {
+        while (link.mapReceived && state.load.hasRoom(link)) {
             int index = downstream.next(even.limit());
             if (index < 0) {
                 return;
@@ -78,11 +80,7 @@ final class Pusher {
             if (!downstream.maySend(bytes) || !state.outbound.spend(link, bytes)) {
                 return;
             }
-            downstream.sending(index, bytes);
-            link.peerHas.set(index);
-            link.news.clear(index);
-            state.counters.sentBytes += bytes;
-            state.emit(new TransferEffect.SendChunk(link.number, index));
+            state.sendChunk(link, index);
         }
     }
 }

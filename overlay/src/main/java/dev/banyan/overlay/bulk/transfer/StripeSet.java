@@ -13,7 +13,10 @@ public record StripeSet(int count, long stripes) {
     /** No stripe at all. */
     static final StripeSet NONE = new StripeSet(1, 0);
 
-    /** Sets come from the wire: what does not fit throws {@link IllegalArgumentException}. */
+    /** Every chunk, whatever the number of stripes. */
+static final StripeSet ALL = new StripeSet(1, 1);
+
+/** Sets come from the wire: what does not fit throws {@link IllegalArgumentException}. */
     public StripeSet {
         if (count < 1 || count > COUNT_MAX) {
             throw new IllegalArgumentException("stripes must be 1.." + COUNT_MAX + ", was " + count);

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
@@ -30,9 +31,10 @@ public final class TransferCore {
     private final UpstreamChoice upstreams;
     private final Credit credit;
     private final EndGame endGame;
-    private final Pulls pulls;
+    private final Repairs repairs;
     private final Intake intake;
     private final Pusher pusher;
+private final SpareCapacity spare;
     private final AccessMeter meter;
     private final EarlyPages earlyPages;
     private final PageMaker pageMaker;
@@ -51,10 +53,11 @@ public final class TransferCore {
         holdBack = new HoldBack(state);
         credit = new Credit(state, holdBack);
         endGame = new EndGame(state);
-        pulls = new Pulls(state, credit, upstreams, endGame, holdBack);
+        repairs = new Repairs(state, credit, upstreams, endGame, holdBack);
         pusher = new Pusher(state);
+spare = new SpareCapacity(state);
         meter = new AccessMeter(state);
-        intake = new Intake(state, pulls, meter);
+        intake = new Intake(state, repairs, meter);
         earlyPages = new EarlyPages(state);
         pageMaker = new PageMaker(state, earlyPages);
         relay = new PureRelay(state);
@@ -99,7 +102,14 @@ public final class TransferCore {
         return this;
     }
 
-    // ---- what the shell asks
+    /** Sets the member that runs this core, before the first input, and returns this core. */
+public TransferCore on(Member self) {
+state.relays = self.slots() > 0 && self.id().isDialable();
+state.salt = self.id().digest() * 0x9E3779B97F4A7C15L | 1;
+return this;
+}
+
+// ---- what the shell asks
 
     /** The transfer's header; of a stream another one once its end is known. */
     public TransferHeader header() {
@@ -169,10 +179,12 @@ public final class TransferCore {
         if (state.over) {
             return TreeProtocol.NEVER;
         }
-        long wake = Math.min(Math.min(news.nextWakeNanos(), pulls.nextWakeNanos()), pusher.nextWakeNanos());
+        long wake = Math.min(Math.min(news.nextWakeNanos(), repairs.nextWakeNanos()), pusher.nextWakeNanos());
         wake = Math.min(wake, Math.min(upstreams.nextWakeNanos(), meter.nextWakeNanos()));
         wake = Math.min(wake, Math.min(state.inbound.nextWakeNanos(), state.outbound.nextWakeNanos()));
-        return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
+        wake = Math.min(wake, Math.min(state.load.nextWakeNanos(), state.puller.nextWakeNanos()));
+wake = Math.min(wake, spare.nextWakeNanos());
+return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
     }
 
     /** The moment of {@link #nextWakeNanos} has come (or an earlier one). */
@@ -211,21 +223,26 @@ public final class TransferCore {
         if (state.over) {
             state.emit(new TransferEffect.CloseLink(
                     link, TransferEffect.CloseCause.TRANSFER_OVER, "the transfer has ended on this node"));
-        } else if (linksLike(peer) >= state.settings.linkLimit()) {
+        } else if (linksLike(peer) >= linkLimit()) {
             state.emit(new TransferEffect.CloseLink(
                     link,
                     TransferEffect.CloseCause.TOO_MANY_LINKS,
-                    "this node has reached its limit of " + state.settings.linkLimit()
+                    "this node has reached its limit of " + linkLimit()
                             + " links for the transfer (banyan.bulk.link-limit)"));
         } else {
             BulkPeer opened = new BulkPeer(link, peer, role);
             opened.remote = remote;
+opened.toSource = peer.equals(state.header.source());
             open(opened);
         }
         return update();
     }
 
-    /** Recipients that only dial out have a limit of their own, so that they cannot take the place of the links that bring the data. */
+    private int linkLimit() {
+return state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCount() : 0);
+}
+
+/** Recipients that only dial out have a limit of their own, so that they cannot take the place of the links that bring the data. */
     private long linksLike(NodeId peer) {
         return state.links.values().stream()
                 .filter(link -> isOutboundRecipient(link.peer) == isOutboundRecipient(peer))
@@ -237,7 +254,7 @@ public final class TransferCore {
     }
 
     private void open(BulkPeer link) {
-        if (state.links.putIfAbsent(link.number, link) != null) {
+        if (!state.links.add(link)) {
             throw new IllegalStateException("link " + link.number + " of " + state.header.id() + " opened twice");
         }
         if (state.pureRelay) {
@@ -255,8 +272,13 @@ public final class TransferCore {
 
     /** Nothing has come over the link for longer than a healthy link is ever silent; or bytes come again. */
     public List<TransferEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
-        return onLink(nowNanos, link, open -> open.suspected = suspected);
-    }
+        return onLink(nowNanos, link, open -> { open.suspected = suspected; state.puller.reconsider(); });
+}
+
+/** The positive response to a CheckPath effect. */
+public List<TransferEffect> pathLimited(long nowNanos, int link) {
+return onLink(nowNanos, link, open -> open.load.limitedHistory |= 1);
+}
 
     /** A frame came over a link. */
     public List<TransferEffect> frameReceived(long nowNanos, int link, BulkFrame frame) {
@@ -274,7 +296,8 @@ public final class TransferCore {
 
     private void sent(BulkPeer link, int wireBytes) {
         link.sentNanos = state.nowNanos;
-        meter.sent(wireBytes);
+        link.load.sent(state.nowNanos);
+meter.sent(wireBytes);
     }
 
     /**
@@ -297,7 +320,10 @@ public final class TransferCore {
     public List<TransferEffect> sendFailed(long nowNanos, int link, int index, String reason) {
         state.nowNanos = nowNanos;
         BulkPeer open = state.links.get(link);
-        if (open != null && open.downstream.notSent(index, state.header.chunkLength(index))) {
+        if (open != null && open.downstream.isSendingPulled(index)) {
+state.send(open, new BulkFrame.Decline(List.of(index)));
+}
+if (open != null && open.downstream.notSent(index)) {
             state.counters.sentBytes -= state.header.chunkLength(index);
             open.peerHas.clear(index);
             if (state.chunks.isVerified(index)) {
@@ -508,14 +534,19 @@ public final class TransferCore {
     private List<TransferEffect> update() {
         if (!state.over && !state.recovering && !batching) {
             state.end.update();
-            pulls.expire();
+            repairs.expire();
             relay.update();
-            upstreams.update();
+            state.puller.chooseStripes(holdBack.isActive() || earlyPages.isWaiting());
+upstreams.update();
             holdBack.update();
-            pulls.update();
+            repairs.update();
             credit.update();
+state.puller.update();
             earlyPages.update();
             pusher.update();
+state.fresh.update();
+spare.update();
+state.load.update();
             meter.update();
             pageMaker.update();
             copy.finishIfComplete();

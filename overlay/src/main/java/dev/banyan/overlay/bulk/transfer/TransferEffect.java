@@ -152,7 +152,19 @@ public sealed interface TransferEffect {
         }
     }
 
-    /** Why received bytes are not used; each is counted. */
+    /** This node has begun to pull, and needs links to more holders. At most once. */
+record PeersWanted() implements TransferEffect {
+@Override
+public void accept(Visitor visitor) { visitor.peersWanted(this); }
+}
+
+/** Asks why a link has unsent chunks. The shell calls {@link TransferCore#pathLimited} if they wait for the network or a rate limit. */
+record CheckPath(int link) implements TransferEffect {
+@Override
+public void accept(Visitor visitor) { visitor.checkPath(this); }
+}
+
+/** Why received bytes are not used; each is counted. */
     enum DropReason {
         /** The node has the chunk or page, or is getting it from elsewhere and has it in hand. */
         DUPLICATE,
@@ -218,5 +230,9 @@ public sealed interface TransferEffect {
         void measured(Measured effect);
 
         void slotWanted(SlotWanted effect);
+
+void peersWanted(PeersWanted effect);
+
+void checkPath(CheckPath effect);
     }
 }

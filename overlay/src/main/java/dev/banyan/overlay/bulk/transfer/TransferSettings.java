@@ -19,6 +19,7 @@ import java.time.Duration;
  * @param endGameChunks most chunks lacking with which a late one is asked for from a second neighbour; 0..64, 0: never
  * @param planPatience how long a stripe waits for its plan, and then for the link that the plan wants; positive
  * @param comparePatience how long who may have the file already waits for digests to compare it with, before it takes chunks; not negative
+ * @param sourceCopiesMax the copies after which a source serves no more pulls; at least 1, or 0 for no limit
  */
 public record TransferSettings(
         long windowBytes,
@@ -32,7 +33,7 @@ public record TransferSettings(
         int linkLimit,
         int endGameChunks,
         Duration planPatience,
-        Duration comparePatience) {
+        Duration comparePatience, double sourceCopiesMax) {
     /** Largest window that can be set, and most credit a peer may give ahead of what was sent. */
     public static final long WINDOW_BYTES_MAX = 1L << 30;
 
@@ -43,7 +44,11 @@ public record TransferSettings(
 
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static TransferSettings from(Section bulk) {
-        return new TransferSettings(
+        double sourceCopiesMax = bulk.doubleBetween(0, 1_000_000, "max-source-copies");
+if (sourceCopiesMax > 0 && sourceCopiesMax < 1) {
+throw bulk.bad("max-source-copies", "must be at least 1, or 0 for no limit, was " + sourceCopiesMax);
+}
+return new TransferSettings(
                 bulk.bytesBetween(WINDOW_BYTES_MIN, WINDOW_BYTES_MAX, "window"),
                 // Shorter repairs sooner; longer than the round trip avoids needless changes.
                 bulk.positiveDuration("upstream-idle", Duration.ofMillis(500)),
@@ -62,6 +67,6 @@ public record TransferSettings(
                 bulk.positiveDuration("plan-patience", Duration.ofSeconds(1)),
                 // Twice what a page of the largest chunks takes from a slow disk. Shorter: more is sent again where
                 // disks are busy.
-                bulk.duration("compare-patience", Duration.ofSeconds(5)));
+                bulk.duration("compare-patience", Duration.ofSeconds(5)), sourceCopiesMax);
     }
 }

@@ -28,11 +28,14 @@ final class TransferState {
     final SiteBorder border = new SiteBorder(this);
     final SiteAllowance inbound = new SiteAllowance(this, true);
     final SiteAllowance outbound = new SiteAllowance(this, false);
+final SendLoad load = new SendLoad(this);
+final FreshChunks fresh = new FreshChunks(this);
+final Puller puller = new Puller(this);
     final TransferSettings settings;
     final boolean isSource;
     final ChunkTable chunks;
     final BitSet pages = new BitSet();
-    final TreeMap<Integer, BulkPeer> links = new TreeMap<>();
+    final BulkPeers links = new BulkPeers();
     /** Peers that sent what was wrong: nothing is taken from them while anybody else has it. */
     final TreeSet<NodeId> atFault = new TreeSet<>();
     /** Chunks that came wrong or were asked for in vain, with the link to be tried last. */
@@ -63,7 +66,13 @@ final class TransferState {
     /** What the file holds from an earlier life is not known yet: links wait for the have-map, nothing is taken or offered. */
     boolean recovering;
 
-    /** Nothing is done any more. */
+    /** Whether this node uploads for other members. */
+boolean relays = true;
+
+/** An odd number that differs between members. */
+long salt = 1;
+
+/** Nothing is done any more. */
     boolean over;
 
     long nowNanos;
@@ -110,6 +119,7 @@ final class TransferState {
         chunks.endsAt(exact);
         refetch.tailMap(exact.chunkCount(), true).clear();
         links.values().forEach(link -> link.endsAt(exact.chunkCount()));
+puller.reconsider();
     }
 
     /** Whether this node has all of the file, and can show and give it. */
@@ -135,7 +145,7 @@ final class TransferState {
                 stripes |= 1L << stripe;
             }
         }
-        return new StripeSet(upstreams.length, stripes);
+        return stripes == 0 ? StripeSet.NONE : new StripeSet(upstreams.length, stripes);
     }
 
     /** Whether the link is the upstream of any stripe. */
@@ -150,8 +160,7 @@ final class TransferState {
 
     /** Whether any stripe has an upstream. */
     boolean hasUpstream() {
-        for (BulkPeer link : links.values()) {
-            if (isUpstream(link)) {
+        for (BulkPeer upstream : upstreams) { if (upstream != null) {
                 return true;
             }
         }
@@ -179,7 +188,9 @@ final class TransferState {
     }
 
     private long longestGapNanos() {
-        return Arrays.stream(gapNanos).max().orElse(0);
+        long longest = 0;
+for (long gap : gapNanos) { longest = Math.max(longest, gap); }
+return longest;
     }
 
     /** The link shows that it works, or had no chance to. */
@@ -217,7 +228,7 @@ final class TransferState {
 
     /** Whether the source of the transfer is at the other end. */
     boolean leadsToSource(BulkPeer link) {
-        return link.peer.equals(header.source());
+        return link.toSource;
     }
 
     /** How many chunks of the stripe the peer has, as far as it has told. */
@@ -289,7 +300,7 @@ final class TransferState {
     long freeBytes() {
         long free = windowBytes() - chunks.unstoredBytes();
         for (BulkPeer link : links.values()) {
-            free -= link.creditBytes();
+            free -= link.creditBytes() + (long) link.pulls.outstanding.size() * header.chunkBytes();
         }
         return free;
     }
@@ -308,7 +319,7 @@ final class TransferState {
         send(
                 link,
                 new BulkFrame.HaveMap(
-                        header.bitmap(header.chunkCount(), map), header.bitmap(header.pageCount(), pages)));
+                        header.bitmap(header.chunkCount(), map), header.bitmap(header.pageCount(), pages), header.isPlanned()));
     }
 
     /** {@code pages-ahead} in pages of this transfer: those with fewer digests go as many chunks ahead as full ones. */
@@ -327,10 +338,33 @@ final class TransferState {
         }
     }
 
-    /** Whether a neighbour is yet to get the chunk from this node, as far as that is known now. */
+    /** Hands a chunk to the link. It costs credit unless the peer has pulled it. */
+void sendChunk(BulkPeer link, int index) {
+int bytes = header.chunkLength(index);
+boolean isPulled = !link.pullQueue.isEmpty() && link.pullQueue.remove(index) != null;
+load.sending(link);
+link.downstream.sending(index, isPulled ? 0 : bytes);
+link.peerHas.set(index);
+link.news.clear(index);
+fresh.heldBy(link, index, index + 1);
+counters.sentBytes += bytes;
+emit(new TransferEffect.SendChunk(link.number, index));
+}
+
+/** Whether this node serves the peer's pulls. */
+boolean serves(BulkPeer link) {
+return link.sharesLoad && header.kind().sendsChunks() && (isSource ? fresh.allowsPulls(link) : relays && !pureRelay);
+}
+
+/** Whether the peer is a source that deals fresh chunks to this node, for which it needs credit. */
+boolean isDealer(BulkPeer link) {
+return link.toSource && link.isPulling() && relays && !puller.stripes().isEmpty();
+}
+
+/** Whether a neighbour is yet to get the chunk from this node, as far as that is known now. */
     boolean isOwed(int index) {
         for (BulkPeer link : links.values()) {
-            if (link.downstream.needs(index)) {
+            if (link.downstream.needs(index) || (link.isPulling() && !pureRelay && link.pullQueue.containsKey(index))) {
                 return true;
             }
         }
@@ -379,10 +413,11 @@ final class TransferState {
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {
                 upstreams[stripe] = null;
-            }
-        }
-        takeBackRequests(link);
-    }
+            } }
+takeBackRequests(link);
+fresh.lost(link);
+puller.reconsider();
+}
 
     /** Has a peer stop what it does for this node: it gives its unused credit back. */
     void stop(BulkPeer link) {
@@ -393,7 +428,7 @@ final class TransferState {
 
     /** Takes back the credit of a neighbour that brings nothing, or it would be lost for other pulls. */
     void settle(@Nullable BulkPeer link) {
-        if (link != null && !isUpstream(link) && link.stopsDue == 0) {
+        if (link != null && !isUpstream(link) && !isDealer(link) && link.stopsDue == 0) {
             stop(link);
         }
     }

@@ -150,7 +150,7 @@ final class UpstreamChoice {
         for (int stripe = 0; stripe < state.upstreams.length; stripe++) {
             update(stripe);
         }
-        for (BulkPeer link : List.copyOf(state.links.values())) {
+        for (BulkPeer link : state.links.values()) {
             tell(link, state.stripesFrom(link));
         }
     }
@@ -162,6 +162,11 @@ final class UpstreamChoice {
                 state.upstreams[stripe] = null;
             }
             turns[stripe].served = false;
+if (state.puller.stripes().has(stripe)) {
+// So that it returns to its planned parent, and not to the source, if the pulls stall.
+turns[stripe].takenAsPlanned = NO_LINK;
+graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
+}
             return;
         }
         if (state.pureRelay && current != null && !turns[stripe].served) {
@@ -333,8 +338,7 @@ final class UpstreamChoice {
     }
 
     private boolean needsUpstream(int stripe) {
-        return !state.isSource
-                && (state.chunks.lacksAnyOf(stripe)
+        return !state.isSource && !state.puller.stripes().has(stripe) && (state.chunks.lacksAnyOf(stripe)
                         || (stripe == 0 && !state.pureRelay && state.pages.cardinality() < state.header.pageCount()));
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group.core;
 
+import dev.banyan.overlay.state.core.Presence;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.coordinator.GroupView;
@@ -87,7 +88,8 @@ public final class GroupCore {
             GroupActions group, TransferActions transfers, StateActions state, Supplier<StreamHost> streams) {}
 
     private final NodeId self;
-    private final Settings settings;
+    private final Member member;
+private final Settings settings;
     private final Attachment attachment;
     private final TransferCoordinator directory;
     private final GroupActions actions;
@@ -127,6 +129,7 @@ public final class GroupCore {
      */
     public GroupCore(Member self, Attachment attachment, Settings settings, Host host) {
         this.self = self.id();
+this.member = self;
         this.settings = settings;
         this.attachment = attachment;
         this.directory = new TransferCoordinator(self, settings.directory(), view);
@@ -165,7 +168,7 @@ public final class GroupCore {
                 ? TransferCore.source(start.header(), settings.transfer())
                 : TransferCore.recovering(
                         start.header(), settings.transfer(), start.learntFrom(), recipientCount(start.header()));
-        return core.withCrossSiteLimit(directory.crossSiteLimitBitsPerSecond());
+        return core.on(member).withCrossSiteLimit(directory.crossSiteLimitBitsPerSecond());
     }
 
     /** An estimate. A new edge node knows only itself until the member table arrives. */

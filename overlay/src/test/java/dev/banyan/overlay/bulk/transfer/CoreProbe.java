@@ -85,7 +85,7 @@ final class CoreProbe {
                 d.linkLimit(),
                 d.endGameChunks(),
                 d.planPatience(),
-                d.comparePatience());
+                d.comparePatience(), d.sourceCopiesMax());
     }
 
     static Bitmap map(int... chunks) {

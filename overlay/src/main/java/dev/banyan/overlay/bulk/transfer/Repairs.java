@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * the few that the idle upstream lacks and another neighbour shows; and late ones of the {@link EndGame}. At most
  * {@code request-window} at a time, each with a deadline, which doubles while none is answered in time.
  */
-final class Pulls {
+final class Repairs {
     private static final int DOUBLINGS_MAX = 4;
 
     private final TransferState state;
@@ -27,7 +27,7 @@ final class Pulls {
     /** How often requests came to nothing since one was last answered: the next wait longer, or on slow lines none would ever be in time. */
     private int lateInARow;
 
-    Pulls(TransferState state, Credit credit, UpstreamChoice upstreams, EndGame endGame, HoldBack holdBack) {
+    Repairs(TransferState state, Credit credit, UpstreamChoice upstreams, EndGame endGame, HoldBack holdBack) {
         this.state = state;
         this.credit = credit;
         this.upstreams = upstreams;

@@ -1,0 +1,50 @@
+package dev.banyan.overlay.bulk;
+
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.buffer.ByteBuf;
+import org.jspecify.annotations.Nullable;
+import dev.banyan.overlay.link.frame.Frame;
+/**
+ * Reassembles the chunks of one link. A large chunk would block the control frames of a slow link for many seconds, so it is sent as
+ * {@link BulkCodec#FRAGMENT} frames, followed by an ordinary chunk frame with the remainder. Used on the transfer's event loop only.
+ */
+final class ChunkFragments {
+    static final int FRAGMENT_BYTES = 32 << 10;
+
+    private final ByteBufAllocator allocator;
+    private final int frameBytesMax;
+    private @Nullable ByteBuf head;
+
+    ChunkFragments(ByteBufAllocator allocator, int chunkBytes) {
+        this.allocator = allocator;
+        this.frameBytesMax = BulkCodec.INDEX_BYTES + chunkBytes;
+    }
+
+    /** Whether the frame is a fragment, or completes a chunk. */
+    boolean concerns(Frame frame) {
+        return frame.type() == BulkCodec.FRAGMENT
+                || (head != null && (frame.type() == BulkCodec.CHUNK || frame.type() == BulkCodec.COMPRESSED_CHUNK));
+    }
+
+    /** Whether the frame leaves the chunk within the transfer's chunk size. */
+    boolean fits(Frame frame) {
+        return frame.payload().readableBytes() <= (head == null ? frameBytesMax : head.writableBytes());
+    }
+
+    /** Consumes a frame that {@link #fits}. Returns the whole chunk frame, which the caller releases, or null if more is to come. */
+    @Nullable
+    Frame add(Frame frame) {
+        ByteBuf bytes = head == null ? allocator.ioBuffer(frameBytesMax, frameBytesMax) : head;
+        bytes.writeBytes(frame.payload());
+        frame.release();
+        head = frame.type() == BulkCodec.FRAGMENT ? bytes : null;
+        return head == null ? new Frame(frame.type(), bytes) : null;
+    }
+
+    void close() {
+        if (head != null) {
+            head.release();
+            head = null;
+        }
+    }
+}

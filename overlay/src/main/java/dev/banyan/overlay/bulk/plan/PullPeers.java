@@ -1,0 +1,75 @@
+package dev.banyan.overlay.bulk.plan;
+
+import java.util.ArrayList;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.Collections;
+import java.util.Map;
+import dev.banyan.tree.protocol.Site;
+import java.util.Set;
+import java.util.List;
+import dev.banyan.tree.protocol.NodeId;
+/**
+ * The links that members add to a plan while they pull. The dialable members of a site form a ring, and each dials a few within the half that follows
+ * it. So no pair dials each other, and each member accepts as many links as it dials. A bounded sample also dials the source.
+ */
+final class PullPeers {
+    /** The most members that one member dials, besides the source. */
+    static final int COUNT = 8;
+
+    private final StripePlan plan;
+
+    /** By site, the seats of the dialable recipients in ascending order. */
+    private final Map<Site, List<Integer>> rings = new TreeMap<>();
+
+    /** By site, the seats of the recipients that only dial out. */
+    private final Map<Site, List<Integer>> outbound = new TreeMap<>();
+
+    PullPeers(StripePlan plan) {
+        this.plan = plan;
+        for (int index = 0; index < plan.seats().size(); index++) {
+            StripePlan.Seat seat = plan.seats().get(index);
+            if (seat.parents().get(0) != StripePlan.NO_PARENT) {
+                (seat.node().isDialable() ? rings : outbound).computeIfAbsent(seat.siteOrNone(), site -> new ArrayList<>()).add(index);
+            }
+        }
+    }
+
+    /** Returns the members to dial, without those to which the plan connects this one anyway. */
+    List<Routing.Peer> of(NodeId member, Site site, TransferHeader header) {
+        int seat = plan.seatOf(member).orElse(-1);
+        List<Integer> ring = rings.getOrDefault(site, List.of());
+        List<Integer> alike = member.isDialable() ? ring : outbound.getOrDefault(site, List.of());
+        int position = Collections.binarySearch(alike, seat);
+        Set<Integer> chosen = new TreeSet<>();
+        if (position >= 0 && member.isDialable()) {
+            addFollowing(ring, position, chosen);
+        } else if (!ring.isEmpty()) {
+            // Many such members share few relays, which accept a limited number of links.
+            int count = Math.min(COUNT, 2 * COUNT * ring.size() / Math.max(1, alike.size()));
+            for (int i = 0; i < count; i++) {
+                chosen.add(ring.get(Math.floorMod(member.digest() + i, ring.size())));
+            }
+        }
+        int sample = header.sourcePeerCount();
+        if (position >= 0 && (long) position * sample % alike.size() < sample && header.source().isDialable()) {
+            plan.seatOf(header.source()).filter(source -> plan.seats().get(source).siteOrNone().equals(site)).ifPresent(chosen::add);
+        }
+        return chosen.stream()
+                .filter(other -> seat < 0 || !(plan.isParent(seat, other) || plan.isParent(other, seat)))
+                .map(plan.seats()::get)
+                .map(other -> new Routing.Peer(other.node(), other.dataAddress(), other.site()))
+                .toList();
+    }
+
+    /** The distances grow geometrically, so that few hops connect any two members. */
+    private static void addFollowing(List<Integer> ring, int position, Set<Integer> chosen) {
+        int half = (2 * position < ring.size() ? ring.size() : ring.size() - 1) / 2;
+        int distance = 0;
+        for (int i = 1; i <= COUNT && distance < half; i++) {
+            distance = Math.max(distance + 1, (int) StrictMath.pow(ring.size() / 2.5, (double) i / COUNT));
+            chosen.add(ring.get((position + distance) % ring.size()));
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.BitSet;
+/**
+ * The chunks that no other relay of this site has yet: at the source those that it has not sent, and at its neighbours those that they have not
+ * forwarded.
+ *
+ * <p>If one of its relays falls behind, the source leaves the plan and <em>deals</em> each fresh chunk to whichever relay can take it (Mutualcast: Li,
+ * Chou and Zhang 2005). It serves further copies only when no fresh chunk is left.
+ */
+final class FreshChunks {
+    private final TransferState state;
+    private final BitSet fresh = new BitSet();
+    private boolean dealing;
+    private boolean hasCompleteCopy;
+
+    /** At the source: the bytes that members have pulled. */
+    private long pulledBytes;
+
+    /** At the source: the bytes dealt to backlogged relays, which the other members will probably pull. */
+    private long surplusBytes;
+
+    FreshChunks(TransferState state) {
+        this.state = state;
+    }
+
+    void add(int index) {
+        for (BulkPeer link : state.links.values()) {
+            if (isRelay(link) && link.offers(index)) {
+                return;
+            }
+        }
+        fresh.set(index);
+    }
+
+    /** The peer has the chunks from {@code first} to before {@code end}, or is being sent them. */
+    void heldBy(BulkPeer link, int first, int end) {
+        if (isRelay(link)) {
+            fresh.clear(first, end);
+        }
+    }
+
+    /** The peer has sent a have-map. */
+    void mapReceived(BulkPeer link) {
+        if (isRelay(link) && !link.pureRelay) {
+            fresh.andNot(link.peerHas);
+            hasCompleteCopy |= link.complete;
+        }
+    }
+
+    /** A link has closed. The source deals again what only that peer had. */
+    void lost(BulkPeer link) {
+        if (dealing && !hasCompleteCopy) {
+            link.offered(state.chunks.verified()).stream().forEach(this::add);
+        }
+    }
+
+    private boolean isRelay(BulkPeer link) {
+        return !link.remote && !state.leadsToSource(link) && (link.status.serves() || !link.isPulling());
+    }
+
+    boolean has(int index) {
+        return fresh.get(index);
+    }
+
+    int count() {
+        return fresh.cardinality();
+    }
+
+    /** Whether this node is a source that has left the plan. */
+    boolean isDealing() {
+        return dealing;
+    }
+
+    /** Begins to deal if a relay has fallen behind, unless a neighbour would not follow because it runs an earlier release. */
+    void update() {
+        if (!state.isSource || dealing) {
+            return;
+        }
+        boolean behind = false;
+        for (BulkPeer link : state.links.values()) {
+            if (link.mapReceived && !link.remote && !link.sharesLoad) {
+                return;
+            }
+            behind |= state.load.lags(link) || (link.status.backlogged() && link.status.saturated());
+        }
+        dealing = behind && !hasCompleteCopy;
+    }
+
+    /** Whether the source deals to this peer. */
+    boolean dealsTo(BulkPeer link) {
+        return dealing && link.isPulling() && link.serves()
+                && (!link.status.backlogged() || isWithinCap(surplusBytes * (state.links.size() - 1)));
+    }
+
+    /** Returns the lowest fresh chunk that can be dealt to the peer, or -1. */
+    int next(BulkPeer link) {
+        for (int index = fresh.nextSetBit(0); index >= 0; index = fresh.nextSetBit(index + 1)) {
+            if (link.status.pulled().has(index) && !link.peerHas.get(index) && !isPushed(index)) {
+                return link.downstream.maySend(state.header.chunkLength(index)) ? index : -1;
+            }
+        }
+        return -1;
+    }
+
+    private boolean isPushed(int index) {
+        for (BulkPeer link : state.links.values()) {
+            if (!link.remote && link.isUsable() && link.downstream.pushes(index)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    void dealt(BulkPeer link, int bytes) {
+        surplusBytes += link.status.backlogged() ? bytes : 0;
+    }
+
+    void pulled(int bytes) {
+        pulledBytes += bytes;
+    }
+
+    /** Whether the source serves the peer's pulls. A member that relays nothing is dealt nothing, so it need not wait for the end of the first copy. */
+    boolean allowsPulls(BulkPeer link) {
+        boolean awaitsPage = state.header.kind().isCompleteAtStart() && state.pages.length() < state.header.pageCount();
+        return ((fresh.isEmpty() && !awaitsPage) || !isRelay(link)) && isWithinCap(pulledBytes);
+    }
+
+    private boolean isWithinCap(long extraBytes) {
+        double copies = state.settings.sourceCopiesMax();
+        return copies == 0 || extraBytes + state.header.chunkBytes() <= (copies - 1) * state.chunks.verifiedBytes();
+    }
+}

@@ -1,0 +1,59 @@
+package dev.banyan.overlay.bulk.transfer;
+
+/** How quickly one link takes the chunks that this node hands to it. Only recent behaviour counts; nothing outlives the link. */
+final class LinkLoad {
+    
+
+    /** A link that takes this many times longer for a chunk than another is limited by its own path, not by their common uplink. */
+    private static final int MUCH_SLOWER = 3;
+
+    /** The moving average of the chunks per {@link SendLoad#PERIOD_NANOS}. */
+    double chunksPerPeriod;
+
+    /** The chunks of the current period. */
+    int sentCount;
+
+    /** Whether chunks waited for the network at each of the latest checks; bit 0 is the last one. */
+    int limitedHistory;
+
+    /** The consecutive periods in which the link has had a backlog of pushed chunks. */
+    int backlogPeriods;
+
+    /** The number of chunks that the peer had at the end of the last period. */
+    int peerChunkCount;
+
+    /** When the link began to send its current chunk, or finished its last one. */
+    long sinceNanos;
+
+    private long chunkNanos;
+
+    void sent(long nowNanos) {
+        sentCount++;
+        chunkNanos = (chunkNanos + nowNanos - sinceNanos) / 2;
+        sinceNanos = nowNanos;
+    }
+
+    void endPeriod() {
+        chunksPerPeriod = (chunksPerPeriod + sentCount) / 2;
+        sentCount = 0;
+        limitedHistory <<= 1;
+    }
+
+    /** About the number of chunks that have left within one period. */
+    int recentCount() {
+        return Math.max(sentCount, (int) chunksPerPeriod);
+    }
+
+    /** Whether the network was the limit at two of the last three checks. */
+    boolean isPathLimited() {
+        return Integer.bitCount(limitedHistory & 0b111) >= 2;
+    }
+
+    /**
+     * Whether this link should pause for the other one, which is busy. The pause is a multiple of the time that its own chunks take, so it vanishes
+     * if the uplink has room for both.
+     */
+boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
+return nowNanos - sinceNanos < weight * chunkNanos && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
+    }
+}

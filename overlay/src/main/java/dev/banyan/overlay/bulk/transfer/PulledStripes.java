@@ -1,0 +1,120 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+import dev.banyan.tree.protocol.NodeId;
+/**
+ * Decides which stripes this node pulls instead of having them pushed. A stripe is pulled once its upstream reports that it lags, or pulls it too. If
+ * the pulls stall, all stripes return to {@link UpstreamChoice}, which can also use the source, other sites and relays without a copy.
+ */
+final class PulledStripes {
+    /** Pulls have stalled after this time without a chunk. */
+    private static final long STALL_NANOS = 4_000_000_000L;
+
+    /** The same while a live peer has accepted a pull, which may be a large chunk on a slow link. */
+    private static final long OUTSTANDING_STALL_NANOS = 30_000_000_000L;
+
+    /** After a stall, the stripes are pushed for at least this long. */
+    private static final long PAUSE_NANOS = 5_000_000_000L;
+
+    private final TransferState state;
+    private StripeSet stripes = StripeSet.NONE;
+    private long progressNanos;
+    private long resumesNanos = Long.MIN_VALUE;
+    private boolean hasPulled;
+
+    PulledStripes(TransferState state) {
+        this.state = state;
+    }
+
+    StripeSet get() {
+        return stripes;
+    }
+
+    /** When the last chunk of these stripes arrived, or pulling began. */
+    long progressNanos() {
+        return progressNanos;
+    }
+
+    void received(int index) {
+        if (stripes.has(index)) {
+            progressNanos = state.nowNanos;
+        }
+    }
+
+    /**
+     * Returns whether the stripes have changed.
+     *
+     * @param needsPush whether this node compares local data with digest pages, which only an upstream sends ahead
+     */
+    boolean update(boolean needsPush) {
+        if (state.nowNanos >= nextWakeNanos()) {
+            resumesNanos = state.nowNanos + PAUSE_NANOS;
+        }
+        boolean may = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= resumesNanos;
+        long chosen = may && (!stripes.isEmpty() || hasStatus()) ? choose() : 0;
+        if (chosen == stripes.stripes() && (chosen == 0 || stripes.count() == state.stripeCount())) {
+            return false;
+        }
+        stripes = chosen == 0 ? StripeSet.NONE : new StripeSet(state.stripeCount(), chosen);
+        progressNanos = state.nowNanos;
+        if (!hasPulled) {
+            hasPulled = true;
+            state.emit(new TransferEffect.PeersWanted());
+        }
+        return true;
+    }
+
+    private boolean hasStatus() {
+        for (BulkPeer link : state.links.values()) {
+            if (link.status.lagging() || link.isPulling()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private long choose() {
+        long chosen = 0;
+        boolean sourceDeals = false;
+        boolean hasPeers = false;
+        for (BulkPeer link : state.links.values()) {
+            sourceDeals |= link.toSource && link.isPulling();
+            hasPeers |= !link.toSource && link.sharesLoad;
+        }
+        for (int stripe = 0; stripe < state.plannedParents.size(); stripe++) {
+            BulkPeer upstream = state.upstreams[stripe];
+            boolean wanted = stripes.has(stripe) || sourceDeals
+                    || (upstream != null && (upstream.status.lagging() || upstream.status.pulled().has(stripe)));
+            if (wanted && hasPeers && !needsParent(stripe, sourceDeals)) {
+                chosen |= 1L << stripe;
+            }
+        }
+        return chosen;
+    }
+
+    /** Whether the stripe's planned parent can only push it. */
+    private boolean needsParent(int stripe, boolean sourceDeals) {
+        NodeId parent = state.plannedParents.get(stripe).orElse(null);
+        for (BulkPeer link : state.links.values()) {
+            boolean onlyPushes = !link.sharesLoad || link.pureRelay || (link.toSource && !(sourceDeals && state.relays));
+            if (onlyPushes && link.mapReceived && link.peer.equals(parent)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** When the pulls count as stalled, or {@link TreeProtocol#NEVER}. */
+    long nextWakeNanos() {
+        if (stripes.isEmpty() || state.lackingBytes(stripes) == 0) {
+            return TreeProtocol.NEVER;
+        }
+        long patienceNanos = state.patienceNanos(STALL_NANOS);
+        for (BulkPeer link : state.links.values()) {
+            if (link.isUsable() && !link.pulls.outstanding.isEmpty()) {
+                return progressNanos + Math.max(patienceNanos, OUTSTANDING_STALL_NANOS);
+            }
+        }
+        return progressNanos + patienceNanos;
+    }
+}

@@ -1,0 +1,211 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.Arrays;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Map;
+import java.util.Comparator;
+import java.util.BitSet;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+/**
+ * Obtains the chunks of the {@link PulledStripes} from all neighbours that have them, rarest first. Each chunk is pulled from one peer at a time, except
+ * at the very end. The source is used only if the other holders cannot keep up.
+ */
+final class Puller {
+    /** The rarest chunk is chosen among this many of the lowest, which keeps readers and disks roughly sequential. */
+    private static final int CANDIDATES = 64;
+
+    /** A pull that is neither delivered nor declined after this time is late. */
+    private static final long LATE_NANOS = SpareCapacity.QUEUE_NANOS + SendLoad.PERIOD_NANOS;
+
+    /** The source is used if the other holders would need more periods than this for the rest. */
+    private static final int SOURCE_PERIODS = 4;
+
+    private final TransferState state;
+    private final PulledStripes stripes;
+
+    /** The lacking chunks of the pulled stripes that are not expected from any peer. */
+    private BitSet wanted = new BitSet();
+
+    /** The chunks that have been pulled a second time. */
+    private final BitSet repeated = new BitSet();
+
+    private long periodEndsNanos;
+    private int receivedCount;
+    private double chunksPerPeriod;
+    private boolean needsSource;
+
+    Puller(TransferState state) {
+        this.state = state;
+        this.stripes = new PulledStripes(state);
+    }
+
+    StripeSet stripes() {
+        return stripes.get();
+    }
+
+    /** See {@link PulledStripes#progressNanos}. */
+long progressNanos() { return stripes.progressNanos(); }
+
+/** See {@link PulledStripes#update}. */
+    void chooseStripes(boolean needsPush) {
+        if (stripes.update(needsPush)) {
+            reconsider();
+        }
+    }
+
+    /** Derives the wanted chunks again, after a change of the links or of the file's length. */
+    void reconsider() {
+        wanted = new BitSet();
+        if (stripes().isEmpty()) {
+            return;
+        }
+        BitSet missing = state.chunks.missing();
+        for (int stripe = 0; stripe < state.stripeCount(); stripe++) {
+            if (stripes().has(stripe)) {
+                wanted.or(state.ofStripe(missing, stripe));
+            }
+        }
+        for (BulkPeer link : state.links.values()) {
+            if (link.isUsable()) {
+                link.pulls.outstanding.keySet().forEach(wanted::clear);
+            }
+        }
+    }
+
+    /** A lacking chunk has arrived, pulled or not. */
+    void received(int index) {
+        wanted.clear(index);
+        stripes.received(index);
+        receivedCount++;
+    }
+
+    /** The peer will not send a pulled chunk. */
+    void declined(int index) {
+        if (repeated.get(index)) {
+            repeated.clear(index);
+            reconsider();
+        } else if (stripes().has(index) && state.chunks.lacks(index)) {
+            wanted.set(index);
+        }
+    }
+
+    void update() {
+        if (!isActive()) {
+            return;
+        }
+        if (state.nowNanos >= periodEndsNanos) {
+            endPeriod();
+        }
+        boolean isEnd = state.chunks.lackingCount() <= CANDIDATES || wanted.isEmpty();
+        List<BulkPeer> holders = new ArrayList<>(0);
+        for (BulkPeer link : state.links.values()) {
+            if (link.serves() && link.pulls.room() > 0 && (isEnd || link.peerHas.intersects(wanted))) {
+                holders.add(link);
+            }
+        }
+        holders.sort(Comparator.comparing((BulkPeer link) -> link.toSource).thenComparingLong(link -> link.pulls.latencyNanos));
+        for (BulkPeer link : holders) {
+            int room = (int) Math.min(link.pulls.room(), state.freeBytes() / state.header.chunkBytes());
+            BitSet offered = link.toSource ? wantedFromSource(link) : link.offered(wanted);
+// A chunk is wanted again if it was pulled elsewhere, and declined, while this link was silent.
+link.pulls.outstanding.keySet().forEach(offered::clear);
+List<Integer> indexes = rarest(offered, room);
+            pull(link, indexes.isEmpty() && isEnd && room > 0 ? late(link) : indexes);
+        }
+    }
+
+    private boolean isActive() {
+        return !stripes().isEmpty() && state.chunks.lacksAny();
+    }
+
+    private void endPeriod() {
+        periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
+        chunksPerPeriod = (chunksPerPeriod + receivedCount) / 2;
+        receivedCount = 0;
+        boolean sourceServes = state.links.values().stream().anyMatch(link -> link.toSource && link.serves());
+        needsSource = sourceServes && (needsSource || state.chunks.lackingCount() > SOURCE_PERIODS * chunksPerPeriod);
+    }
+
+    /** Leaves out what a peer with idle capacity has: if that arrives slowly, this node is the bottleneck. */
+    private BitSet wantedFromSource(BulkPeer source) {
+        BitSet chunks = source.offered(wanted);
+        boolean anySaturated = false;
+        for (BulkPeer link : state.links.values()) {
+            if (!link.toSource && link.serves()) {
+                anySaturated |= link.status.saturated();
+                if (!link.status.saturated()) {
+                    chunks.andNot(link.peerHas);
+                }
+            }
+        }
+        boolean isEnd = state.chunks.lackingCount() <= state.settings.endGameChunks();
+        return needsSource && (anySaturated || isEnd) ? chunks : new BitSet();
+    }
+
+    /** Members break ties differently, so that they have something to exchange. */
+    private List<Integer> rarest(BitSet offered, int count) {
+        if (count <= 0 || offered.isEmpty()) {
+            return List.of();
+        }
+        int[] candidates = new int[CANDIDATES + count];
+        int found = 0;
+        for (int index = offered.nextSetBit(0); index >= 0 && found < candidates.length; index = offered.nextSetBit(index + 1)) {
+            candidates[found++] = index;
+        }
+        // From the highest bits: the number of holders, a hash, and the index.
+        long[] keys = new long[found];
+        for (int i = 0; i < found; i++) {
+            keys[i] = ((candidates[i] + 1) * state.salt) >>> 48 << 32 | candidates[i];
+        }
+        if (found > count) {
+            for (BulkPeer link : state.links.values()) {
+                long weight = !link.serves() ? 0 : link.status.saturated() ? 1 : 2;
+                for (int i = 0; i < found; i++) {
+                    keys[i] += link.peerHas.get(candidates[i]) ? weight << 48 : 0;
+                }
+            }
+            Arrays.sort(keys);
+        }
+        List<Integer> chosen = new ArrayList<>();
+        for (int i = 0; i < Math.min(count, found); i++) {
+            chosen.add((int) keys[i]);
+        }
+        Collections.sort(chosen);
+        return chosen;
+    }
+
+    /** Returns one chunk that an idle peer could deliver much sooner than the peer from which it was pulled, or none. */
+    private List<Integer> late(BulkPeer idle) {
+        if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !needsSource)) {
+            return List.of();
+        }
+        long beforeNanos = state.nowNanos - Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);
+        for (BulkPeer link : state.links.values()) {
+            for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
+                int index = pull.getKey();
+                if (pull.getValue() <= beforeNanos && !repeated.get(index) && state.chunks.lacks(index) && idle.offers(index)) {
+                    repeated.set(index);
+                    return List.of(index);
+                }
+            }
+        }
+        return List.of();
+    }
+
+    private void pull(BulkPeer link, List<Integer> indexes) {
+        if (!indexes.isEmpty()) {
+            for (int index : indexes) {
+                wanted.clear(index);
+                link.pulls.outstanding.put(index, state.nowNanos);
+            }
+            state.counters.requestedChunks += indexes.size();
+            state.send(link, new BulkFrame.Pull(indexes));
+        }
+    }
+
+    long nextWakeNanos() {
+        return isActive() ? periodEndsNanos : TreeProtocol.NEVER;
+    }
+}

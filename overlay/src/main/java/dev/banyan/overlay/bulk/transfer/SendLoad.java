@@ -1,0 +1,137 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import dev.banyan.tree.protocol.TreeProtocol;
+/**
+ * Observes the back-pressure on this node's links, and reports it to the peers as a {@link BulkFrame.Status}. While all links keep up with the
+ * plan, it sends nothing.
+ */
+final class SendLoad {
+    static final long PERIOD_NANOS = 250_000_000;
+
+    /** A backlog counts if it takes this many periods to send, and has at least {@link #BACKLOG_CHUNKS_MIN}. */
+    private static final int BACKLOG_PERIODS = 4;
+
+    private static final int BACKLOG_CHUNKS_MIN = 3;
+
+    /** A link lags after this many periods with a backlog if the network limits it. */
+    private static final int LAG_PERIODS = 2;
+
+    /** The same if a CPU or a disk limits it. Such delays mostly pass, and pulls would add to the load. */
+    private static final int BUSY_LAG_PERIODS = 20;
+
+    /** A link that has not finished a chunk for this long may be stuck, and no longer keeps others from starting one. */
+    private static final long TURN_NANOS = 1_000_000_000;
+
+    private static final int BUSY_LINKS_MIN = 2;
+
+    /** The checks after which the history of an idle node is empty. */
+    private static final int IDLE_PERIODS = 4;
+
+    private final TransferState state;
+    private long periodEndsNanos = TreeProtocol.NEVER;
+    private int idlePeriods;
+    private double peakChunksPerPeriod;
+    private int limitedHistory;
+    private boolean saturated;
+    private boolean backlogged;
+
+    SendLoad(TransferState state) {
+        this.state = state;
+    }
+
+    /** A chunk is about to be handed to the link. */
+    void sending(BulkPeer link) {
+        if (link.downstream.unsentCount() == 0) {
+            link.load.sinceNanos = state.nowNanos;
+        }
+        idlePeriods = 0;
+        if (link.sharesLoad && periodEndsNanos == TreeProtocol.NEVER) {
+            periodEndsNanos = state.nowNanos + PERIOD_NANOS;
+        }
+    }
+
+    /** Whether the link may be handed another chunk. A slow link gets one at a time, because a chunk cannot be taken back. */
+    boolean hasRoom(BulkPeer link) {
+        int unsent = link.downstream.unsentCount();
+        return unsent < state.settings.unsentChunksLimit() && (!link.sharesLoad || unsent <= link.load.recentCount() / 2);
+    }
+
+    /**
+     * Whether one more link may become busy with unplanned chunks. A slow uplink serves few links at a time: otherwise each chunk would take seconds,
+     * and this node's own pulls would wait behind it.
+     */
+    boolean allowsAnotherLink() {
+        int free = BUSY_LINKS_MIN;
+        double chunks = 0;
+        for (BulkPeer link : state.links.values()) {
+            chunks += Math.max(link.load.chunksPerPeriod, link.load.sentCount);
+            free -= link.downstream.unsentCount() > 0 && state.nowNanos - link.load.sinceNanos < TURN_NANOS ? 1 : 0;
+        }
+        return free + (int) chunks > 0;
+    }
+
+    /** Whether the stripes that this node pushes on the link have fallen behind. */
+    boolean lags(BulkPeer link) {
+        return link.downstream.isOn() && link.load.backlogPeriods >= (link.load.isPathLimited() ? LAG_PERIODS : BUSY_LAG_PERIODS);
+    }
+
+    void update() {
+        if (state.nowNanos >= periodEndsNanos) {
+            endPeriod();
+        }
+        StripeSet pulled = state.fresh.isDealing() ? StripeSet.ALL : state.puller.stripes();
+        for (BulkPeer link : state.links.values()) {
+            if (link.sharesLoad) {
+                report(link, pulled);
+            }
+        }
+    }
+
+    private void report(BulkPeer link, StripeSet pulled) {
+        boolean lagging = !state.isSource && lags(link);
+        boolean holdsUpSource = backlogged && state.leadsToSource(link);
+        BulkFrame.Status status = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty()
+                ? new BulkFrame.Status(pulled, state.serves(link), lagging, saturated, holdsUpSource)
+                : BulkFrame.Status.NONE;
+        if (status != link.toldStatus && !status.equals(link.toldStatus)) {
+            link.toldStatus = status;
+            state.send(link, status);
+        }
+    }
+
+    private void endPeriod() {
+        double chunks = 0;
+        int limitedCount = 0;
+        for (BulkPeer link : state.links.values()) {
+            limitedCount += link.load.limitedHistory & 1;
+            link.load.endPeriod();
+            link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
+            link.load.peerChunkCount = link.peerHas.cardinality();
+            chunks += link.load.chunksPerPeriod;
+            if (link.downstream.unsentCount() > 0) {
+                idlePeriods = 0;
+                state.emit(new TransferEffect.CheckPath(link.number));
+            }
+        }
+        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
+        // A single limited link that carries much less than this node has sent before leads to a slow peer.
+        boolean limited = limitedCount > 1 || (limitedCount == 1 && 2 * chunks >= peakChunksPerPeriod);
+        limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
+        saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
+        backlogged = !state.isSource && state.fresh.count() > 2 + 2 * chunks;
+        periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;
+    }
+
+    /** The source always has a backlog, so it compares its stripes with each other. */
+    private boolean hasBacklog(BulkPeer link) {
+        int waiting = link.downstream.toPushCount();
+        if (!link.sharesLoad || waiting < BACKLOG_CHUNKS_MIN || link.downstream.sentBytes() == 0) {
+            return false;
+        }
+        return state.isSource ? EvenStripes.trails(state, link) : waiting >= BACKLOG_PERIODS * link.load.chunksPerPeriod;
+    }
+
+    long nextWakeNanos() {
+        return periodEndsNanos;
+    }
+}

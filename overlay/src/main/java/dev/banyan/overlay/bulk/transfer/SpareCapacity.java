@@ -1,0 +1,129 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
+/**
+ * Spends the capacity that pushed stripes leave on pulled chunks and, at the source, on {@link FreshChunks}. A pull that does not get its turn soon is
+ * declined, so that the peer can turn to another holder without receiving the chunk twice.
+ */
+final class SpareCapacity {
+    /** The longest time for which a pull waits for its turn. */
+    static final long QUEUE_NANOS = 500_000_000;
+
+    /** The precedence of pushed stripes and of the source's first copy. */
+private static final int PLANNED_WEIGHT = 16;
+
+/** The precedence of a peer whose uplink is idle over one that could not forward more. */
+private static final int PREFERRED_WEIGHT = 3;
+
+private final TransferState state;
+
+    SpareCapacity(TransferState state) {
+        this.state = state;
+    }
+
+    void update() {
+        List<BulkPeer> waiting = new ArrayList<>(0);
+        for (BulkPeer link : state.links.values()) {
+            if (!link.pullQueue.isEmpty()) {
+                declineDue(link);
+            }
+            if (hasWork(link)) {
+                waiting.add(link);
+            }
+        }
+        while (!waiting.isEmpty()) {
+            BulkPeer link = Collections.min(waiting, this::compareUrgency);
+            if (!mayStart(link) || !sendNext(link) || !hasWork(link)) {
+                waiting.remove(link);
+            }
+        }
+    }
+
+    private boolean hasWork(BulkPeer link) {
+        return (!link.pullQueue.isEmpty() || state.fresh.dealsTo(link)) && state.load.hasRoom(link);
+    }
+
+    private void declineDue(BulkPeer link) {
+        boolean serves = state.serves(link);
+        List<Integer> declined = new ArrayList<>(0);
+        link.pullQueue.forEach((index, deadlineNanos) -> {
+            if (!serves || deadlineNanos <= state.nowNanos || link.peerHas.get(index) || !state.chunks.isVerified(index)) {
+                declined.add(index);
+            }
+        });
+        if (!declined.isEmpty()) {
+            declined.forEach(link.pullQueue::remove);
+            Collections.sort(declined);
+            state.send(link, new BulkFrame.Decline(declined));
+        }
+    }
+
+    /** Fresh chunks go first, and to peers that can multiply them. Otherwise the peer that lacks most is served first. */
+    private int compareUrgency(BulkPeer one, BulkPeer other) {
+        int byRank = Integer.compare(rank(one), rank(other));
+        return byRank != 0 ? byRank : Integer.compare(one.load.peerChunkCount + one.load.sentCount, other.load.peerChunkCount + other.load.sentCount);
+    }
+
+    private int rank(BulkPeer link) {
+        boolean isFresh = link.pullQueue.isEmpty() ? !link.status.backlogged() : state.fresh.has(oldestPull(link));
+        return (isFresh && link.serves() ? 0 : 2) + (link.status.saturated() || !link.serves() ? 1 : 0);
+    }
+
+    private static int oldestPull(BulkPeer link) {
+        return link.pullQueue.keySet().iterator().next();
+    }
+
+    private boolean mayStart(BulkPeer link) {
+        if (link.downstream.unsentCount() == 0 && !state.load.allowsAnotherLink()) {
+            return false;
+        }
+        for (BulkPeer other : state.links.values()) {
+if (other.downstream.unsentCount() > 0 && link.load.yieldsTo(other.load, weight(other, link), state.nowNanos)) { return false; }
+}
+return true;
+}
+
+/** How many times more of the uplink a busy link deserves than the unplanned chunks of another; 0 if it has no precedence. */
+private int weight(BulkPeer busy, BulkPeer link) {
+boolean multiplies = busy.serves() && !busy.status.saturated() && link.status.saturated();
+if (awaitsFresh(link)) {
+return awaitsFresh(busy) && multiplies ? PREFERRED_WEIGHT : 0;
+}
+if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) { return PLANNED_WEIGHT; }
+return multiplies && !busy.pullQueue.isEmpty() ? PREFERRED_WEIGHT : 0;
+}
+
+private boolean awaitsFresh(BulkPeer link) {
+return state.fresh.dealsTo(link) && !link.status.backlogged() && !state.fresh.allowsPulls(link);
+}
+
+private boolean sendNext(BulkPeer link) {
+        boolean isPull = !link.pullQueue.isEmpty();
+        int index = isPull ? oldestPull(link) : state.fresh.next(link);
+        if (index < 0 || (isPull && !state.serves(link))) {
+            return false;
+        }
+        if (isPull) {
+            state.fresh.pulled(state.header.chunkLength(index));
+        } else {
+            state.fresh.dealt(link, state.header.chunkLength(index));
+        }
+        int page = state.header.pageOf(index);
+        state.sendPages(link, page, page + 1);
+        state.sendChunk(link, index);
+        return true;
+    }
+
+    long nextWakeNanos() {
+        long next = TreeProtocol.NEVER;
+        for (BulkPeer link : state.links.values()) {
+            if (!link.pullQueue.isEmpty()) {
+                next = Math.min(next, link.pullQueue.values().iterator().next());
+            }
+        }
+        return next;
+    }
+}

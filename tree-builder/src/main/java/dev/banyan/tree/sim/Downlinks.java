@@ -1,0 +1,31 @@
+package dev.banyan.tree.sim;
+
+import java.util.Arrays;
+/** The rate at which each node receives, shared by its links in the order of their messages. */
+final class Downlinks {
+    /** Bits per second per node; 0 is unlimited. */
+    private long[] rates = new long[0];
+
+    private long[] freeNanos = new long[0];
+
+    void limit(int node, long bitsPerSecond) {
+        if (bitsPerSecond < 0) {
+            throw new IllegalArgumentException("bitsPerSecond of node " + node + " must not be negative: " + bitsPerSecond);
+        }
+        if (node >= rates.length) {
+            rates = Arrays.copyOf(rates, 2 * node + 1);
+            freeNanos = Arrays.copyOf(freeNanos, rates.length);
+        }
+        rates[node] = bitsPerSecond;
+    }
+
+    /** Queues a message that has left its sender, and returns when the messages before it have passed. */
+    long enqueue(int node, long bytes, long nowNanos) {
+        if (node >= rates.length || rates[node] == 0) {
+            return nowNanos;
+        }
+        long turnNanos = Math.max(nowNanos, freeNanos[node]);
+        freeNanos[node] = turnNanos + bytes * 8_000_000_000L / rates[node];
+        return turnNanos;
+    }
+}
