@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Files dealt to interior-disjoint trees, or along a chain once rates are known, over uplinks that are the bottleneck. */
+/** Files dealt to interior-disjoint trees over uplinks that are the bottleneck. */
 @Tag("long")
 class StripedTransferSimulationTest {
     private static final int CHUNK = 64 * 1024;
@@ -165,32 +165,17 @@ class StripedTransferSimulationTest {
         assertThat(wasted(group, id)).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.02);
     }
 
-    /** A file takes 54 s here. Stripes stay where a rate that was told is near the border. */
-    @Test
-    void aLongFirstFileMostlyGoesOnAsAChainAndLosesLittleByTheChange() {
-        int chains = 0;
-        for (long seed = 1; seed <= 8; seed++) {
-            SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, NARROW_UPLINK);
-            TransferId id = group.send(0, FILE, CHUNK, STRIPES);
-            double seconds = untilAllHaveIt(group, id, Duration.ofMinutes(2));
-            assertThat(seconds).as("seed %d", seed).isLessThan(1.1 * FILE * 8.0 / NARROW_UPLINK);
-            assertThat(sourceCopies(group, id)).as("seed %d", seed).isLessThanOrEqualTo(1.1);
-            // By stripes each sends three quarters or more; the last of a chain sends next to nothing.
-            chains += group.alive().stream().anyMatch(node -> stats(node, id).sentBytes() < FILE / 3) ? 1 : 0;
-        }
-        assertThat(chains).isGreaterThanOrEqualTo(6);
-    }
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void allWhoLiveGetItWhenOthersCrashFreezeOrComeWhileStripesBecomeAChain(long seed) {
+    void allWhoLiveGetItWhenOthersCrashFreezeOrComeOnNarrowUplinks(long seed) {
         faults(
                 SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), MEMBERS, NARROW_UPLINK),
                 seed,
                 Duration.ofSeconds(3));
     }
 
-    /** All of 8 receivers pass a stripe on, so many of them give each other one. The file takes 27 s, too little for a chain. */
+    /** All of 8 receivers pass a stripe on, so many of them give each other one.  */
     @ParameterizedTest
     @MethodSource("seeds")
     void whoTurnedToTheSourceGoesBackToAParentThatTakesAnotherStripeFromIt(long seed) {
@@ -303,11 +288,6 @@ class StripedTransferSimulationTest {
         faults(grown(seed), seed);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void allWhoLiveGetItAlongAChainWhenOthersCrashFreezeOrCome(long seed) {
-        faults(withKnownRates(seed), seed);
-    }
 
     @ParameterizedTest
     @MethodSource("seeds")
@@ -315,13 +295,8 @@ class StripedTransferSimulationTest {
         corrupted(grown(seed), seed);
     }
 
-    @ParameterizedTest
-    @MethodSource("seeds")
-    void membersOfAChainWhoPassOnNothingButWrongChunksAreLeftOut(long seed) {
-        corrupted(withKnownRates(seed), seed);
-    }
 
-    /** One, a tenth or a fifth of those that pass on; the last of a chain may be among them, which does not. */
+    /** One, a tenth or a fifth of those that pass on. */
     private static void corrupted(SimGroup group, long seed) {
         SplittableRandom random = new SplittableRandom(seed * 31);
         IntStream.generate(() -> 1 + random.nextInt(MEMBERS - 1))

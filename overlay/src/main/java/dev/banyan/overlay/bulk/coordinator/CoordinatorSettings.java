@@ -23,7 +23,6 @@ import java.time.Duration;
  * @param planInterval least time between two plans of the stripes of one transfer; positive
  * @param inlineMax most bytes of a file that goes out with its announcement; 0..32768, 0 for never
  * @param inlineBytesPerSecond most bytes of such files that go out on each tree link in a second; 0..8388608
- * @param chainReceiversMax most receivers that are planned as a chain; 0..1000, 0 for never
  * @param leaveTimeout how long a node that leaves waits until the sources know how their transfers ended there; not negative
  */
 public record CoordinatorSettings(
@@ -42,7 +41,7 @@ public record CoordinatorSettings(
         Duration planInterval,
         int inlineMax,
         long inlineBytesPerSecond,
-        int chainReceiversMax,
+        
         Duration leaveTimeout) {
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static CoordinatorSettings from(Section bulk) {
@@ -64,7 +63,9 @@ public record CoordinatorSettings(
                     "must be above progress-interval (" + Durations.text(progressInterval) + "), was "
                             + Durations.text(returnedKeep));
         }
-        return new CoordinatorSettings(
+        // Has no effect; read so that configurations of earlier releases stay valid.
+bulk.intBetween(0, 1000, "max-chain", 64);
+return new CoordinatorSettings(
                 bulk.intBetween(1, 10_000, "max-transfers"),
                 bulk.intBetween(1, 1_000_000, "max-members", 100_000),
                 bulk.intBetween(1, 100_000, "max-ended", 1024),
@@ -81,9 +82,7 @@ public record CoordinatorSettings(
                 (int) bulk.bytesBetween(0, 32 * 1024, "inline-limit", 16 * 1024),
                 // A quarter of what a link may have unsent.
                 bulk.bytesBetween(0, 8 * 1024 * 1024, "inline-bytes-per-second", 256 * 1024),
-                // A chain takes less time than stripes where all are alike and hops are short beside the file
-                // (decision record 0010).
-                bulk.intBetween(0, 1000, "max-chain", 64),
+                
                 bulk.duration("leave-timeout"));
     }
 }

@@ -459,12 +459,7 @@ final class MemberTracker {
         RosterMember before = all.get(member);
         if (before != null) {
             all.put(member, before.with(rate));
-            // Each tells again at the begin of a transfer what it knows.
-            boolean waitsAnew = rate.up() != before.access().up()
-                    || !rate.onlyTo().equals(before.access().onlyTo());
-            rate.onlyTo()
-                    .filter(peer -> waitsAnew)
-                    .ifPresent(peer -> all.computeIfPresent(peer, (node, known) -> known.waitedFor(nowNanos)));
+            
             snapshot = null;
             transfers.all().forEach(transfer -> transfer.schedule.ratesChanged());
         }

@@ -37,7 +37,7 @@ final class PlanSchedule {
 
     private long lookedNanos = NEVER_YET;
     private long plannedNanos = NEVER_YET;
-    private long firstPlannedNanos = NEVER_YET;
+    
     /** A plan is needed that has to wait until then. */
     private long neededNanos = TreeProtocol.NEVER;
 
@@ -87,20 +87,18 @@ final class PlanSchedule {
     /**
      * Begins to look; {@link #made} is its end.
      *
-     * @param limited whether what each member sends of the file is bounded
      * @param starved whether this node is short of CPU time, which extends the time until the next plan
      */
     PlanJob begin(
             SortedMap<NodeId, RosterMember> roster,
             StripePlan.Version version,
-            boolean limited,
+            
             boolean starved,
             long nowNanos) {
         intervalNanos = leastIntervalNanos
                 * Math.max(1, Math.min(INTERVALS_MAX, roster.size() / MEMBERS_PER_INTERVAL))
                 * (starved ? STARVED_INTERVALS : 1);
-        planner.limited(limited);
-        planner.running(firstPlannedNanos == NEVER_YET ? 0 : nowNanos - firstPlannedNanos);
+        
         long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;
         PlanJob job = new PlanJob(planner, roster, version, intervals);
         if (replaced) {
@@ -125,7 +123,7 @@ final class PlanSchedule {
             neededNanos = plannedNanos + job.patience() * intervalNanos;
         }
         plannedNanos = job.plan().isPresent() ? lookedNanos : plannedNanos;
-        firstPlannedNanos = firstPlannedNanos == NEVER_YET ? plannedNanos : firstPlannedNanos;
+        
         return true;
     }
 }

@@ -187,7 +187,7 @@ boolean pulls;
 
     private static PlanSchedule newSchedule(TransferHeader header, CoordinatorSettings settings) {
         return new PlanSchedule(
-                new StripePlanner(header, settings.chainReceiversMax()),
+                new StripePlanner(header),
                 settings.planInterval().toNanos());
     }
 

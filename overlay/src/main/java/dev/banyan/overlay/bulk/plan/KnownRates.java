@@ -22,15 +22,7 @@ final class KnownRates {
                 .toArray());
     }
 
-    /** How many members have told theirs. */
-    int count() {
-        return ascending.length;
-    }
 
-    /** The highest; 0 if nothing is known. */
-    long most() {
-        return ascending.length == 0 ? 0 : ascending[ascending.length - 1];
-    }
 
     /**
      * Returns a quantile of the known rates.

@@ -12,18 +12,14 @@ import java.util.Optional;
  *
  * @param parent in the group's tree, when the member was last attached; empty for the root itself
  * @param access as the member has told it
- * @param waitedForNanos when another member told last that it had only this one to send to, and more than this one took; else
- *     {@link #NEVER_WAITED_FOR}
  * @param holdsContent whether it has the content in its cache, and takes part only to serve its site
  */
 public record RosterMember(
-        Member member, Optional<NodeId> parent, AccessRate access, long waitedForNanos, boolean holdsContent) {
-    /** Before all times. */
-    static final long NEVER_WAITED_FOR = Long.MIN_VALUE;
+        Member member, Optional<NodeId> parent, AccessRate access, boolean holdsContent) {
 
     /** A member that has told no rates. */
     public RosterMember(Member member, Optional<NodeId> parent) {
-        this(member, parent, AccessRate.UNKNOWN, NEVER_WAITED_FOR, false);
+        this(member, parent, AccessRate.UNKNOWN, false);
     }
 
     /** Who it is. */
@@ -38,12 +34,12 @@ public record RosterMember(
 
     /** Returns this member in another site. */
     public RosterMember in(Site site) {
-        return new RosterMember(member.in(site), parent, access, waitedForNanos, holdsContent);
+        return new RosterMember(member.in(site), parent, access, holdsContent);
     }
 
     /** Returns this member as one that has the content. */
     public RosterMember holdingContent() {
-        return new RosterMember(member, parent, access, waitedForNanos, true);
+        return new RosterMember(member, parent, access, true);
     }
 
     /** Its place in a plan. */
@@ -53,15 +49,12 @@ public record RosterMember(
     }
 
     public RosterMember with(AccessRate told) {
-        return new RosterMember(member, parent, told, waitedForNanos, holdsContent);
+        return new RosterMember(member, parent, told, holdsContent);
     }
 
-    public RosterMember waitedFor(long nanos) {
-        return new RosterMember(member, parent, access, nanos, holdsContent);
-    }
 
     /** With what was known of it at the place in the group's tree that it had before. */
     public RosterMember movedFrom(RosterMember before) {
-        return new RosterMember(member, parent, before.access, before.waitedForNanos, holdsContent);
+        return new RosterMember(member, parent, before.access, holdsContent);
     }
 }

@@ -64,10 +64,6 @@ private @Nullable PullPeers pullPeers;
         return seats.get(0).parents().size();
     }
 
-    /** Whether all chunks go along a {@link StripeChain}. */
-    boolean isChain() {
-        return stripeCount() == 1;
-    }
 
     /** Orders plans: by the epoch, which each root takes above the last it knows of; between two roots by the root. */
     public record Version(long epoch, NodeId root) implements Comparable<Version> {

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans the stripes of one transfer at the group's root: interior-disjoint trees from the source, in which every member passes on
  * about as much as it gets, so that all uplinks carry the same load and the source sends each chunk once. Where a tree would have a
- * single interior member, {@link StripeRelays} are enough. Few members whose rates are known are a {@link StripeChain}. A plan for
+ * single interior member, {@link StripeRelays} are enough.  A plan for
  * thousands of members takes a good part of a second: {@link PlanJob} keeps it away from the group's event loop.
  *
  * <p>Who is near whom it takes from the group's tree, whose builder has looked for near parents: the delay between two members is
@@ -55,8 +55,6 @@ public final class StripePlanner {
     /** And so many seconds of the whole transfer: some are lost until all the new links are made. */
     private static final double DEAL_ANEW_SECONDS = 10;
 
-    /** The source sends to all itself only if that takes less than such a part of the time: nobody wants to wear it out for little. */
-    private static final double STAR_SHARE = 0.5;
 
     private static final int DOUBLINGS_MAX = 5;
     /**
@@ -69,7 +67,6 @@ public final class StripePlanner {
     private final TreeMap<NodeId, Integer> indices = new TreeMap<>();
     private int stripes;
     private StripeRelays relays;
-    private final StripeChain chain;
     private final WeakMembers weakMembers;
     private final OutboundSeats outbound;
     /** Set while stripes have more than one interior member. */
@@ -79,12 +76,8 @@ public final class StripePlanner {
     private @Nullable SitePlanner sitePlanner;
 
     private @Nullable StripePlan latest;
-    /** Whether the source sends to everybody itself. */
-    private boolean star;
 
-    private boolean limited;
     private boolean isForest;
-    private double runningSeconds;
     /** Whether it is due for nothing but what members tell that they can receive and send. */
     private boolean onlyForRates;
 
@@ -95,12 +88,11 @@ public final class StripePlanner {
     /** The spokes of the latest plan by sites. */
     private Set<Site> plannedSpokes = spokes;
 
-    /** @param chainReceiversMax most receivers that are a chain; 0 for never */
-    public StripePlanner(TransferHeader header, int chainReceiversMax) {
+    public StripePlanner(TransferHeader header) {
         this.header = header;
         this.weakMembers = new WeakMembers(header.source());
         this.outbound = new OutboundSeats(header.source());
-        this.chain = new StripeChain(header, chainReceiversMax);
+        
         this.stripes = header.stripes();
         this.relays = new StripeRelays(header.source(), stripes);
     }
@@ -126,20 +118,12 @@ public final class StripePlanner {
         return Math.max(1, (receivers - 1 + interiors - 1) / interiors);
     }
 
-    /** Whether what each member sends of the file is bounded: then the source, too, sends no more than others. */
-    public void limited(boolean isLimited) {
-        limited = isLimited;
-    }
 
     /** Sets the sites that cannot reach all others. They relay to no other site. */
     public void spokes(Set<Site> sites) {
         spokes = new TreeSet<>(sites);
     }
 
-    /** The first plan was made so many nanoseconds ago. */
-    public void running(long nanos) {
-        runningSeconds = nanos / 1e9;
-    }
 
     /**
      * How many times the least time between two plans must pass before one that is due. Rates that members tell of their first seconds
@@ -166,9 +150,8 @@ public final class StripePlanner {
                 || (sitePlanner != null && !plannedSpokes.containsAll(spokes))
                 || hasLostCrossing(planned, roster);
         onlyForRates = !spoilt;
-        SortedMap<NodeId, RosterMember> others = outbound.others(roster);
-        return spoilt || weakMembers.areOthers(others) || becomesChain(planned, others);
-    }
+        return spoilt || weakMembers.areOthers(outbound.others(roster));
+}
 
     /**
      * Whether a source that only dials out has lost one of its children. The orphans cannot dial the
@@ -205,15 +188,6 @@ public final class StripePlanner {
                                 && !(roster.containsKey(parent.node()) && roster.containsKey(seat.node()))));
     }
 
-    /** The first file of a group begins by stripes, since no rates are known. A long one goes on as a chain once they are. */
-    private boolean becomesChain(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
-        return sitePlanner == null
-                && !planned.isChain()
-                && !star
-                && !limited
-                && weakMembers.areNone()
-                && chain.isWorthTakingOver(roster, runningSeconds);
-    }
 
     private static boolean isSpoilt(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         List<StripePlan.Seat> seats = planned.seats();
@@ -228,8 +202,8 @@ public final class StripePlanner {
                 spoilt += parent != StripePlan.NO_PARENT && gone.get(parent) ? 1 : 0;
             }
         }
-        // A chain that is broken has two at the place of one, at half the rate.
-        double least = planned.isChain() ? 0 : RENEW_SHARE * planned.stripeCount() * (roster.size() - 1);
+        // A single stripe is a chain, whose rate halves where a member has two children.
+        double least = planned.stripeCount() == 1 ? 0 : RENEW_SHARE * planned.stripeCount() * (roster.size() - 1);
         return spoilt > 0 && spoilt >= least;
     }
 
@@ -270,36 +244,14 @@ public final class StripePlanner {
 
     private List<StripePlan.Seat> inOneSite(
             SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, RosterMember> others, Set<NodeId> weak) {
-        star = (latest == null || star) && header.source().isDialable() && isStarBest(others);
+        
         List<StripePlan.Seat> seats =
-                star || others.size() == 1 ? relays.seats(others, List.of()) : byMembers(others, weak);
+                others.size() == 1 ? relays.seats(others, List.of()) : inStripes(others, weak);
         return outbound.addTo(seats, roster, weak);
     }
 
-    private List<StripePlan.Seat> byMembers(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
-        return isChain(roster, weak) ? chain.seats(roster, weak) : inStripes(roster, weak);
-    }
 
-    /** Whether most members are known to send so little beside the source that direct copies are much quicker. */
-    private boolean isStarBest(SortedMap<NodeId, RosterMember> roster) {
-        TreeMap<NodeId, RosterMember> receivers = new TreeMap<>(roster);
-        RosterMember source = receivers.remove(header.source());
-        KnownRates most = KnownRates.of(receivers, rate -> rate.upFull() ? rate.up() : 0);
-        return !limited
-                && source != null
-                && most.count() > receivers.size() / 2
-                && receivers.size() * most.quantile(0.5)
-                        < STAR_SHARE * source.access().up();
-    }
 
-    /** The root keeps the shape of a running transfer, unless {@link #becomesChain} holds. Every member loses its upstreams by a change. */
-    private boolean isChain(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
-        if (latest != null) {
-            return latest.isChain() || becomesChain(latest, roster);
-        }
-        // Several slow senders at its end would hold each other up, however much they can receive.
-        return chain.isBest(roster) && (weak.size() <= 1 || weakMembers.receiveLittle(roster));
-    }
 
     private List<StripePlan.Seat> inStripes(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         List<NodeId> willing = roster.values().stream()

@@ -45,15 +45,7 @@ final class WeakMembers {
         return !find(roster).equals(left);
     }
 
-    /** Whether none was chosen for the latest plan. */
-    boolean areNone() {
-        return chosen.isEmpty();
-    }
 
-    /** Whether all that were chosen receive little, whatever they can send. */
-    boolean receiveLittle(SortedMap<NodeId, RosterMember> roster) {
-        return receivingLittle(roster).containsAll(chosen);
-    }
 
     /** Members are compared within their site: all of them are slow behind a slow link between sites, and one of them must relay. */
     private NavigableSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {

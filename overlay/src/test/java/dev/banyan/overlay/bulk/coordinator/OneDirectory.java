@@ -65,7 +65,7 @@ public abstract class OneDirectory {
                 d.planInterval(),
                 d.inlineMax(),
                 1500,
-                d.chainReceiversMax(),
+                
                 LEAVE_TIMEOUT);
     }
 

@@ -279,42 +279,6 @@ class PlanningTest extends OneDirectory {
         assertThat(plansTo(CHILD)).isEmpty();
     }
 
-    @Test
-    void whomOthersWaitedForIsTheLastOfTheNextFilesChainAlsoAfterItHasMoved() {
-        neighbourUp(CHILD, LinkRole.CHILD);
-        membersAttached(children(CHILD, FAR, SOURCE, PARENT));
-        send(Fixtures.header(SELF, 64 << 20, 2));
-        AccessRate rate = new AccessRate(80_000_000, 0, false);
-        for (NodeId node : List.of(CHILD, FAR, SOURCE, PARENT)) {
-            from(CHILD, new TransferMessage.AccessTold(node, rate));
-        }
-        nowNanos = 1;
-        from(CHILD, new TransferMessage.AccessTold(SOURCE, new AccessRate(80_000_000, 80, true, Optional.of(CHILD))));
-        nowNanos = 2;
-        // Known already: no wait of now.
-        from(CHILD, new TransferMessage.AccessTold(SOURCE, new AccessRate(85_000_000, 80, true, Optional.of(CHILD))));
-        from(CHILD, new TransferMessage.AccessTold(FAR, new AccessRate(80_000_000, 80, true, Optional.of(PARENT))));
-        membersAttached(children(PARENT));
-        TransferId next = new TransferId(SELF.name(), SELF.incarnation(), 2);
-        send(new TransferHeader(
-                next,
-                SELF,
-                "next",
-                64 << 20,
-                FileMetadata.UNKNOWN,
-                Fixtures.CHUNK,
-                2,
-                RecipientSet.ALL,
-                TransferKind.File.UNORDERED));
-        List<StripePlan.Seat> seats = plansTo(CHILD).stream()
-                .filter(plan -> plan.id().equals(next))
-                .findFirst()
-                .orElseThrow()
-                .seats();
-        List<NodeId> nodes = seats.stream().map(StripePlan.Seat::node).toList();
-        assertThat(seats.get(nodes.indexOf(PARENT)).parents()).containsExactly(nodes.indexOf(CHILD));
-        assertThat(seats.get(nodes.indexOf(CHILD)).parents()).doesNotContain(nodes.indexOf(SELF));
-    }
 
     @Test
     void anOlderPlanChangesNothing() {

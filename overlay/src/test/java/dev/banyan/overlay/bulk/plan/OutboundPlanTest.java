@@ -62,8 +62,7 @@ class OutboundPlanTest {
                         1 << 16,
                         4,
                         RecipientSet.ALL,
-                        TransferKind.File.UNORDERED),
-                16);
+                        TransferKind.File.UNORDERED));
     }
 
     private static StripePlan plan(StripePlanner planner, NavigableMap<NodeId, RosterMember> roster) {

@@ -52,8 +52,7 @@ class SitePlanTest {
                     1 << 20,
                     4,
                     RecipientSet.ALL,
-                    TransferKind.File.UNORDERED),
-            64);
+                    TransferKind.File.UNORDERED));
     private long epoch;
 
     private static NodeId id(int index) {

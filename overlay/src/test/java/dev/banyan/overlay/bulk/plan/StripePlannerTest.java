@@ -21,10 +21,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class StripePlannerTest {
-    private static final int CHAIN_MAX = 64;
 
     private static StripePlanner planner(int source, int stripes) {
-        return new StripePlanner(Fixtures.header(node(source), 1 << 20, stripes), CHAIN_MAX);
+        return new StripePlanner(Fixtures.header(node(source), 1 << 20, stripes));
     }
 
     private static int[] childCounts(StripePlan plan, int stripe) {
@@ -211,24 +210,6 @@ class StripePlannerTest {
         }
     }
 
-    @Test
-    void theSourceSendsToAllItselfOnlyIfTheyCouldSendMuchLess() {
-        for (long up : new long[] {200, 900}) {
-            NavigableMap<NodeId, RosterMember> roster = roster(9, Integer.MAX_VALUE);
-            for (int i = 0; i < 9; i++) {
-                told(roster, i, i == 0 ? new AccessRate(0, up, true) : new AccessRate(500, 50, true));
-            }
-            StripePlan plan = new StripePlanner(Fixtures.header(node(0), 64 << 20, 4), 64)
-                    .plan(roster, VERSION)
-                    .orElseThrow();
-            boolean star = plan.seats().stream()
-                    .skip(1)
-                    .allMatch(seat -> seat.parents().stream().allMatch(parent -> parent == 0));
-            // Eight copies take longer than members need for one if it is not more than eight times as quick as they
-            // are.
-            assertThat(star).as("%d up", up).isEqualTo(up == 900);
-        }
-    }
 
     @Test
     void plansAnewWhenATenthOfTheEdgesIsLostOrWanted() {

@@ -10,7 +10,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What is asked for out of turn, and from whom; at the end of a file: {@link EndGameTest}. */
-class PullsTest {
+class RepairsTest {
     private static final Bitmap ALL = Bitmap.all(300);
     private static final Bitmap NONE = Bitmap.none(300);
 
