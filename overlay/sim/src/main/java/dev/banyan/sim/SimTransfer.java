@@ -588,11 +588,16 @@ gather((present, now) -> present.frameReceived(now, bulk.number, control.frame()
 public void peersWanted(TransferEffect.PeersWanted effect) { shell.after(0, () -> listener.peersWanted(core.header())); }
 
 @Override
+public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) {
+throw new IllegalStateException("no simulated link reports packet loss");
+}
+
+@Override
 public void checkPath(TransferEffect.CheckPath effect) {
 // By then, an unlimited link has drained.
 shell.after(1, () -> {
 Bulk bulk = byNumber.get(effect.link());
-if (bulk != null && !bulk.unsent.isEmpty()) { batch((present, now) -> present.pathLimited(now, effect.link())); }
+if (bulk != null && !bulk.unsent.isEmpty()) { batch((present, now) -> present.pathLimited(now, effect.link(), false)); }
 });
 }
 

@@ -112,7 +112,7 @@ static final int FRAGMENT = FrameTypes.BULK_CHUNK_FIRST + 3;
 case PULL -> new DecodedFrame.Control(new BulkFrame.Pull(indexes(in, "pull")));
 case DECLINE -> new DecodedFrame.Control(new BulkFrame.Decline(indexes(in, "decline")));
 case HAVE_LIST -> new DecodedFrame.Control(new BulkFrame.HaveList(indexes(in, "have-list")));
-case STATUS -> new DecodedFrame.Control(new BulkFrame.Status(stripes(in, "status"), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean()));
+case STATUS -> new DecodedFrame.Control(new BulkFrame.Status(stripes(in, "status"), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean()));
             case PURE_RELAY -> new DecodedFrame.Control(new BulkFrame.PureRelay());
             case END -> end(in);
             case PAGES_WANTED ->
@@ -349,7 +349,7 @@ public Integer haveList(BulkFrame.HaveList frame) { return HAVE_LIST; }
 
 @Override
 public ByteBuf status(BulkFrame.Status frame) {
-return stripes(frame.pulled()).writeBoolean(frame.serves()).writeBoolean(frame.lagging()).writeBoolean(frame.saturated()).writeBoolean(frame.backlogged());
+return stripes(frame.pulled()).writeBoolean(frame.serves()).writeBoolean(frame.lagging()).writeBoolean(frame.saturated()).writeBoolean(frame.backlogged()).writeBoolean(frame.lossy());
 }
 
 private ByteBuf stripes(StripeSet set) { return allocator.buffer(2 * Long.BYTES).writeByte(set.count()).writeLong(set.stripes()); }

@@ -203,9 +203,12 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 public void peersWanted(TransferEffect.PeersWanted effect) { wiring.listener().peersWanted(); }
 
 @Override
+public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) { wiring.listener().parallelLinksWanted(effect.peer()); }
+
+@Override
 public void checkPath(TransferEffect.CheckPath effect) {
 Link link = linkOf(effect.link());
-if (link != null && link.isPathLimited()) { driver.batch((core, now) -> core.pathLimited(now, effect.link())); }
+if (link != null && link.isPathLimited()) { driver.batch((core, now) -> core.pathLimited(now, effect.link(), false)); }
 }
 
     @Override

@@ -76,6 +76,9 @@ public interface TransferListener {
 /** This node has begun to pull, and needs links to more holders. */
 default void peersWanted() {}
 
+/** Packet loss limits the link from this peer, so this node needs several. */
+default void parallelLinksWanted(NodeId peer) {}
+
     /** Everything is given back: links are closing, the file is closed, no buffer is held. */
     void ended();
 }

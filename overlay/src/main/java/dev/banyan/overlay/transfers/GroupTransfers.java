@@ -611,6 +611,9 @@ public final class GroupTransfers implements TransferFeature, Announcer {
 @Override
 public void peersWanted() { pass((coordinator, now) -> coordinator.peersWanted(now, id)); }
 
+@Override
+public void parallelLinksWanted(NodeId peer) { pass((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer)); }
+
         @Override
         public void ended() {
             // Before a successor that waits for this transfer can commit.

@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
+import dev.banyan.overlay.bulk.transfer.ParallelLinks;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
@@ -187,6 +188,15 @@ public final class TransferCoordinator {
 public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
 TransferRecord transfer = transfers.get(id);
 if (transfer != null) { upstreams.addPullPeers(transfer, nowNanos); }
+return update(nowNanos);
+}
+
+/** See {@link TransferEffect.ParallelLinksWanted}. */
+public List<CoordinatorEffect> parallelLinksWanted(long nowNanos, TransferId id, NodeId peer) {
+Optional<String> address = peer(id, peer).map(Routing.Peer::dataAddress);
+for (int i = 1; address.isPresent() && i < ParallelLinks.COUNT; i++) {
+effects.add(new CoordinatorEffect.OpenBulkLink(id, peer, address));
+}
 return update(nowNanos);
 }
 

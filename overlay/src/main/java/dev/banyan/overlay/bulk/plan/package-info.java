@@ -1,5 +1,5 @@
 /**
- * Plans which member relays which part of a file to which other: one tree for each stripe, or a chain in a small group. The root computes
+ * Plans which member relays which part of a file to which other: one tree for each stripe. The root computes
  * the plan from its roster. Pure functions.
  */
 @NullMarked

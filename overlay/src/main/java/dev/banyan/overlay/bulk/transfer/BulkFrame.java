@@ -154,9 +154,13 @@ public HaveMap(Bitmap chunks, Bitmap pages) { this(chunks, pages, false); }
      * @param lagging whether the stripes that the sender pushes on this link have fallen behind
      * @param saturated whether the sender's uplink is full
      * @param backlogged whether the sender receives new chunks from the source faster than it can forward them
+     * @param lossy whether the receiver should dial {@link ParallelLinks}
      */
-record Status(StripeSet pulled, boolean serves, boolean lagging, boolean saturated, boolean backlogged) implements BulkFrame {
-static final Status NONE = new Status(StripeSet.NONE, false, false, false, false);
+record Status(StripeSet pulled, boolean serves, boolean lagging, boolean saturated, boolean backlogged, boolean lossy) implements BulkFrame {
+static final Status NONE = new Status(StripeSet.NONE, false, false, false, false, false);
+
+/** The status of a link without pulls. */
+static Status quiet(boolean lossy) { return lossy ? new Status(StripeSet.NONE, false, false, false, false, true) : NONE; }
 
 @Override
 public <R> R accept(Visitor<R> visitor) { return visitor.status(this); }

@@ -38,7 +38,8 @@ final class BulkFrameHandler {
                         + state.header.pageCount());
             }
             link.mapReceived = true;
-link.sharesLoad = frame.supportsPulls() && state.header.isPlanned() && !link.remote;
+link.takesStatus = frame.supportsPulls() && state.header.isPlanned();
+link.sharesLoad = link.takesStatus && !link.remote;
             link.peerHas.clear();
             link.peerHas.or(existing(frame.chunks()));
             if (link.pureRelay) {
@@ -98,7 +99,7 @@ state.fresh.heldBy(link, index, index + 1);
 @Override
 public Optional<String> status(BulkFrame.Status frame) {
 // The two ends can disagree on whether they are in the same site.
-link.status = link.sharesLoad ? frame : BulkFrame.Status.NONE;
+link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
 return Optional.empty();
 }
 

@@ -27,8 +27,14 @@ final PullWindow pulls = new PullWindow();
 /** The chunks that the peer has pulled and that wait for their turn, with their deadlines, oldest first. */
 final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
 
-/** Whether the transfer is planned, and the peer is in this site and supports pulls. */
+/** Whether the transfer is planned, and the peer understands {@link BulkFrame.Status}. */
+boolean takesStatus;
+
+/** Whether it is also in this site, so that the two may pull from each other. */
 boolean sharesLoad;
+
+/** Whether the peer is asked to dial {@link ParallelLinks}. */
+boolean lossy;
 
 BulkFrame.Status status = BulkFrame.Status.NONE;
 BulkFrame.Status toldStatus = BulkFrame.Status.NONE;

@@ -45,7 +45,7 @@ final class SendLoad {
             link.load.sinceNanos = state.nowNanos;
         }
         idlePeriods = 0;
-        if (link.sharesLoad && periodEndsNanos == TreeProtocol.NEVER) {
+        if (link.takesStatus && periodEndsNanos == TreeProtocol.NEVER) {
             periodEndsNanos = state.nowNanos + PERIOD_NANOS;
         }
     }
@@ -65,7 +65,7 @@ final class SendLoad {
         double chunks = 0;
         for (BulkPeer link : state.links.values()) {
             chunks += Math.max(link.load.chunksPerPeriod, link.load.sentCount);
-            free -= link.downstream.unsentCount() > 0 && state.nowNanos - link.load.sinceNanos < TURN_NANOS ? 1 : 0;
+            free -= !link.lossy && link.downstream.unsentCount() > 0 && state.nowNanos - link.load.sinceNanos < TURN_NANOS ? 1 : 0;
         }
         return free + (int) chunks > 0;
     }
@@ -81,8 +81,7 @@ final class SendLoad {
         }
         StripeSet pulled = state.fresh.isDealing() ? StripeSet.ALL : state.puller.stripes();
         for (BulkPeer link : state.links.values()) {
-            if (link.sharesLoad) {
-                report(link, pulled);
+            if (link.takesStatus) { report(link, pulled);
             }
         }
     }
@@ -90,9 +89,10 @@ final class SendLoad {
     private void report(BulkPeer link, StripeSet pulled) {
         boolean lagging = !state.isSource && lags(link);
         boolean holdsUpSource = backlogged && state.leadsToSource(link);
-        BulkFrame.Status status = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty()
-                ? new BulkFrame.Status(pulled, state.serves(link), lagging, saturated, holdsUpSource)
-                : BulkFrame.Status.NONE;
+        boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
+BulkFrame.Status status = matters && link.sharesLoad
+? new BulkFrame.Status(pulled, state.serves(link), lagging, saturated, holdsUpSource, link.lossy)
+: BulkFrame.Status.quiet(link.lossy);
         if (status != link.toldStatus && !status.equals(link.toldStatus)) {
             link.toldStatus = status;
             state.send(link, status);

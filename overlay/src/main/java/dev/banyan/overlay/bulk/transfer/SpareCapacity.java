@@ -81,7 +81,7 @@ private final TransferState state;
             return false;
         }
         for (BulkPeer other : state.links.values()) {
-if (other.downstream.unsentCount() > 0 && link.load.yieldsTo(other.load, weight(other, link), state.nowNanos)) { return false; }
+if (other.downstream.unsentCount() > 0 && !other.lossy && link.load.yieldsTo(other.load, weight(other, link), state.nowNanos)) { return false; }
 }
 return true;
 }

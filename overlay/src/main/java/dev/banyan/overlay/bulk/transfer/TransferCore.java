@@ -275,9 +275,13 @@ return state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCou
         return onLink(nowNanos, link, open -> { open.suspected = suspected; state.puller.reconsider(); });
 }
 
-/** The positive response to a CheckPath effect. */
-public List<TransferEffect> pathLimited(long nowNanos, int link) {
-return onLink(nowNanos, link, open -> open.load.limitedHistory |= 1);
+/**
+     * The positive response to a CheckPath effect.
+     *
+     * @param byLoss whether packet loss is the limit, so that more connections would carry more
+     */
+public List<TransferEffect> pathLimited(long nowNanos, int link, boolean byLoss) {
+return onLink(nowNanos, link, open -> { open.load.limitedHistory |= 1; if (byLoss) { state.parallel.lossLimited(open); } });
 }
 
     /** A frame came over a link. */
@@ -350,7 +354,8 @@ if (open != null && open.downstream.notSent(index)) {
      */
     public List<TransferEffect> planned(long nowNanos, List<Optional<NodeId>> parents) {
         state.nowNanos = nowNanos;
-        upstreams.planned(parents);
+        state.parallel.planned(parents);
+upstreams.planned(state.parallel.parents());
         return update();
     }
 
@@ -536,6 +541,7 @@ if (open != null && open.downstream.notSent(index)) {
             state.end.update();
             repairs.expire();
             relay.update();
+if (state.parallel.update()) { upstreams.planned(state.parallel.parents()); }
             state.puller.chooseStripes(holdBack.isActive() || earlyPages.isWaiting());
 upstreams.update();
             holdBack.update();

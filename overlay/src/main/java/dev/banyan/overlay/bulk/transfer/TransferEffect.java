@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import dev.banyan.tree.protocol.NodeId;
 /** What a {@link TransferCore} asks of its shell. Carried out in order. */
 public sealed interface TransferEffect {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
@@ -158,6 +159,12 @@ record PeersWanted() implements TransferEffect {
 public void accept(Visitor visitor) { visitor.peersWanted(this); }
 }
 
+/** Dials the {@link ParallelLinks} to a peer, to which one link is open. At most once for each peer. */
+record ParallelLinksWanted(NodeId peer) implements TransferEffect {
+@Override
+public void accept(Visitor visitor) { visitor.parallelLinksWanted(this); }
+}
+
 /** Asks why a link has unsent chunks. The shell calls {@link TransferCore#pathLimited} if they wait for the network or a rate limit. */
 record CheckPath(int link) implements TransferEffect {
 @Override
@@ -232,6 +239,8 @@ public void accept(Visitor visitor) { visitor.checkPath(this); }
         void slotWanted(SlotWanted effect);
 
 void peersWanted(PeersWanted effect);
+
+void parallelLinksWanted(ParallelLinksWanted effect);
 
 void checkPath(CheckPath effect);
     }

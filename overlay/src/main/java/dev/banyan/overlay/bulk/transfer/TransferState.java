@@ -31,6 +31,7 @@ final class TransferState {
 final SendLoad load = new SendLoad(this);
 final FreshChunks fresh = new FreshChunks(this);
 final Puller puller = new Puller(this);
+final ParallelLinks parallel = new ParallelLinks(this);
     final TransferSettings settings;
     final boolean isSource;
     final ChunkTable chunks;

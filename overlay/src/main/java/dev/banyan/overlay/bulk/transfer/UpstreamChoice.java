@@ -431,6 +431,8 @@ graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
         Optional<NodeId> parent =
                 stripe < state.plannedParents.size() ? state.plannedParents.get(stripe) : Optional.empty();
         if (parent.isPresent()) {
+BulkPeer parallel = state.parallel.linkOf(stripe, parent.get());
+if (parallel != null) { return parallel; }
             if (current != null && current.isUsable() && current.peer.equals(parent.get())) {
                 return current;
             }

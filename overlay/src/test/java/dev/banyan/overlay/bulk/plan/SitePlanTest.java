@@ -163,7 +163,7 @@ class SitePlanTest {
                     known.member(),
                     known.parent(),
                     new AccessRate(rate, 0, false),
-                    RosterMember.NEVER_WAITED_FOR,
+                    
                     false);
         });
 

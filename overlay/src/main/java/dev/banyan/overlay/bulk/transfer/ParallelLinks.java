@@ -1,0 +1,74 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.Collections;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import java.util.Set;
+import dev.banyan.tree.protocol.NodeId;
+/**
+ * Spreads a stripe over several connections where packet loss keeps one from filling the path. The sender detects that. The receiver dials the
+ * further links and subdivides its stripes, which it may do on its own because each {@link BulkFrame.Upstream} states the stripe count.
+ */
+public final class ParallelLinks {
+    /** The links to one peer, including the first. */
+    public static final int COUNT = 4;
+
+    /** The most peers with parallel links, in each direction. */
+    private static final int PEERS_MAX = 4;
+
+    /** A plan with more stripes has enough connections, and each stripe enlarges the window. */
+    private static final int STRIPES_MAX = 8;
+
+    private final TransferState state;
+    private final Set<NodeId> receivers = new TreeSet<>();
+    private final Set<NodeId> senders = new TreeSet<>();
+    private List<Optional<NodeId>> plan = List.of();
+
+    ParallelLinks(TransferState state) {
+        this.state = state;
+    }
+
+    /** Packet loss limits what this node sends on the link. */
+    void lossLimited(BulkPeer link) {
+        if (receivers.size() < PEERS_MAX) {
+            receivers.add(link.peer);
+        }
+        link.lossy = receivers.contains(link.peer);
+    }
+
+    void planned(List<Optional<NodeId>> parents) {
+        plan = parents;
+    }
+
+    /** The parent of each stripe, after any subdivision. */
+    List<Optional<NodeId>> parents() {
+        int copies = senders.isEmpty() || plan.size() > STRIPES_MAX ? 1 : COUNT;
+        return Collections.nCopies(copies, plan).stream().flatMap(List::stream).toList();
+    }
+
+    /** Dials the parents that report loss, and returns whether {@link #parents} has changed. */
+    boolean update() {
+        boolean wasEmpty = senders.isEmpty();
+        for (BulkPeer link : state.links.values()) {
+            boolean isNew = link.status.lossy() && senders.size() < PEERS_MAX && plan.size() <= STRIPES_MAX
+                    && link.peer.isDialable() && plan.contains(Optional.of(link.peer)) && senders.add(link.peer);
+            if (isNew && usableLinks(link.peer).size() == 1) {
+                state.emit(new TransferEffect.ParallelLinksWanted(link.peer));
+            }
+        }
+        return wasEmpty && !senders.isEmpty();
+    }
+
+    /** Returns the stripe's link to its parent, or null if the parallel links are not all open. */
+    @Nullable
+    BulkPeer linkOf(int stripe, NodeId parent) {
+        List<BulkPeer> links = senders.contains(parent) ? usableLinks(parent) : List.of();
+        return links.size() < COUNT ? null : links.get(stripe / plan.size());
+    }
+
+    private List<BulkPeer> usableLinks(NodeId peer) {
+        return state.links.values().stream().filter(link -> link.isUsable() && link.peer.equals(peer)).toList();
+    }
+}
