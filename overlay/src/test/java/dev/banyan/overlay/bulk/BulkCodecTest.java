@@ -54,7 +54,10 @@ class BulkCodecTest {
                 new BulkFrame.Request(IntStream.range(0, CHUNKS).boxed().toList()),
                 new BulkFrame.HaveMap(Bitmap.all(7), Bitmap.none(0)),
                 BulkFrame.End.of(1L << 40, "0123456789abcdef".repeat(4)),
-                new BulkFrame.PagesWanted(PAGES),
+                new BulkFrame.HaveMap(Bitmap.none(CHUNKS), Bitmap.none(PAGES), true),
+new BulkFrame.Status(new StripeSet(4, 5), true, false, true, false, false),
+new BulkFrame.Status(new StripeSet(4, 0), false, true, true, false, true),
+new BulkFrame.Pull(List.of(0, CHUNKS - 1)), new BulkFrame.Decline(List.of(7)), new BulkFrame.HaveList(List.of(1, 9)), new BulkFrame.PagesWanted(PAGES),
                 new BulkFrame.PureRelay())) {
             ByteBuf payload = BulkCodec.encode(frame, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT);
             assertThat(codec.decode(new Frame(BulkCodec.typeOf(frame), payload)))
@@ -152,7 +155,7 @@ class BulkCodecTest {
     @Test
     void framesOfALaterVersionAreNotKnown() {
         assertThat(IntStream.range(BulkCodec.HAVE, 64).filter(BulkCodec::knows))
-                .containsExactly(32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 48, 49, 50);
+                .containsExactly(32, 33, 34, 35, 36, 37, 38, 39, 40, 41, 42, 43, 44, 45, 46, 48, 49, 50);
     }
 
     @Test

@@ -89,6 +89,11 @@ BulkFrame.Status toldStatus = BulkFrame.Status.NONE;
     /** The stripes of which the peer was told that it is the upstream. */
     StripeSet toldStripes = StripeSet.NONE;
 
+/** The stripes that the peer was last told to stop, and when. */
+StripeSet stoppedStripes = StripeSet.NONE;
+
+long stoppedNanos;
+
     BulkPeer(int number, NodeId peer, LinkRole role) {
         this.number = number;
         this.peer = peer;

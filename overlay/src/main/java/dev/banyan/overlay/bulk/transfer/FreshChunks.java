@@ -84,14 +84,17 @@ final class FreshChunks {
             }
             behind |= state.load.lags(link) || (link.status.backlogged() && link.status.saturated());
         }
-        dealing = behind && !hasCompleteCopy;
+        dealing = behind;
     }
 
     /** Whether the source deals to this peer. */
     boolean dealsTo(BulkPeer link) {
         return dealing && link.isPulling() && link.serves()
-                && (!link.status.backlogged() || isWithinCap(surplusBytes * (state.links.size() - 1)));
-    }
+                && (!link.status.backlogged() || isWithinCap(surplusBytes * (state.links.size() - 1)) || isOnlyRelay(link)); }
+
+private boolean isOnlyRelay(BulkPeer link) {
+return state.links.values().stream().noneMatch(other -> other.serves() && !other.peer.equals(link.peer));
+}
 
     /** Returns the lowest fresh chunk that can be dealt to the peer, or -1. */
     int next(BulkPeer link) {

@@ -101,7 +101,8 @@ final class LocalCopy {
             state.chunks.unask(index);
             pusher.verified(index, NO_LINK);
         });
-        ProgressNotifier.flushToUpstreams(state);
+        state.puller.reconsider();
+ProgressNotifier.flushToUpstreams(state);
     }
 
     // ---- what comes

@@ -1,5 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import dev.banyan.tree.backoff.Backoff;
+import java.time.Duration;
 import dev.banyan.tree.protocol.TreeProtocol;
 import dev.banyan.tree.protocol.NodeId;
 /**
@@ -13,14 +15,15 @@ final class PulledStripes {
     /** The same while a live peer has accepted a pull, which may be a large chunk on a slow link. */
     private static final long OUTSTANDING_STALL_NANOS = 30_000_000_000L;
 
-    /** After a stall, the stripes are pushed for at least this long. */
-    private static final long PAUSE_NANOS = 5_000_000_000L;
+    /** How long the stripes are pushed after each stall. */
+private static final Backoff PAUSE = Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(5));
 
     private final TransferState state;
     private StripeSet stripes = StripeSet.NONE;
     private long progressNanos;
     private long resumesNanos = Long.MIN_VALUE;
-    private boolean hasPulled;
+    private long pauseNanos;
+private boolean hasPulled;
 
     PulledStripes(TransferState state) {
         this.state = state;
@@ -48,7 +51,8 @@ final class PulledStripes {
      */
     boolean update(boolean needsPush) {
         if (state.nowNanos >= nextWakeNanos()) {
-            resumesNanos = state.nowNanos + PAUSE_NANOS;
+            pauseNanos = PAUSE.nextNanos(pauseNanos);
+resumesNanos = state.nowNanos + pauseNanos;
         }
         boolean may = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= resumesNanos;
         long chosen = may && (!stripes.isEmpty() || hasStatus()) ? choose() : 0;

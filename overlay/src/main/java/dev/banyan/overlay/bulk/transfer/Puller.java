@@ -19,11 +19,12 @@ final class Puller {
     /** A pull that is neither delivered nor declined after this time is late. */
     private static final long LATE_NANOS = SpareCapacity.QUEUE_NANOS + SendLoad.PERIOD_NANOS;
 
-    /** The source is used if the other holders would need more periods than this for the rest. */
-    private static final int SOURCE_PERIODS = 4;
+    /** The longest wait for the chunks that a stopped upstream still has in flight. */
+private static final long DRAIN_NANOS = 1_000_000_000;
 
     private final TransferState state;
     private final PulledStripes stripes;
+private final SourceDemand source;
 
     /** The lacking chunks of the pulled stripes that are not expected from any peer. */
     private BitSet wanted = new BitSet();
@@ -32,13 +33,12 @@ final class Puller {
     private final BitSet repeated = new BitSet();
 
     private long periodEndsNanos;
-    private int receivedCount;
-    private double chunksPerPeriod;
-    private boolean needsSource;
+    
 
     Puller(TransferState state) {
         this.state = state;
         this.stripes = new PulledStripes(state);
+this.source = new SourceDemand(state);
     }
 
     StripeSet stripes() {
@@ -57,16 +57,7 @@ long progressNanos() { return stripes.progressNanos(); }
 
     /** Derives the wanted chunks again, after a change of the links or of the file's length. */
     void reconsider() {
-        wanted = new BitSet();
-        if (stripes().isEmpty()) {
-            return;
-        }
-        BitSet missing = state.chunks.missing();
-        for (int stripe = 0; stripe < state.stripeCount(); stripe++) {
-            if (stripes().has(stripe)) {
-                wanted.or(state.ofStripe(missing, stripe));
-            }
-        }
+        wanted = stripes().isEmpty() ? new BitSet() : state.ofStripes(state.chunks.missing(), stripes());
         for (BulkPeer link : state.links.values()) {
             if (link.isUsable()) {
                 link.pulls.outstanding.keySet().forEach(wanted::clear);
@@ -78,7 +69,7 @@ long progressNanos() { return stripes.progressNanos(); }
     void received(int index) {
         wanted.clear(index);
         stripes.received(index);
-        receivedCount++;
+        source.received();
     }
 
     /** The peer will not send a pulled chunk. */
@@ -95,9 +86,8 @@ long progressNanos() { return stripes.progressNanos(); }
         if (!isActive()) {
             return;
         }
-        if (state.nowNanos >= periodEndsNanos) {
-            endPeriod();
-        }
+        if (state.nowNanos >= periodEndsNanos) { periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
+source.endPeriod(); }
         boolean isEnd = state.chunks.lackingCount() <= CANDIDATES || wanted.isEmpty();
         List<BulkPeer> holders = new ArrayList<>(0);
         for (BulkPeer link : state.links.values()) {
@@ -108,7 +98,7 @@ long progressNanos() { return stripes.progressNanos(); }
         holders.sort(Comparator.comparing((BulkPeer link) -> link.toSource).thenComparingLong(link -> link.pulls.latencyNanos));
         for (BulkPeer link : holders) {
             int room = (int) Math.min(link.pulls.room(), state.freeBytes() / state.header.chunkBytes());
-            BitSet offered = link.toSource ? wantedFromSource(link) : link.offered(wanted);
+            BitSet offered = link.toSource ? source.select(link, settled()) : link.offered(settled());
 // A chunk is wanted again if it was pulled elsewhere, and declined, while this link was silent.
 link.pulls.outstanding.keySet().forEach(offered::clear);
 List<Integer> indexes = rarest(offered, room);
@@ -120,31 +110,19 @@ List<Integer> indexes = rarest(offered, room);
         return !stripes().isEmpty() && state.chunks.lacksAny();
     }
 
-    private void endPeriod() {
-        periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
-        chunksPerPeriod = (chunksPerPeriod + receivedCount) / 2;
-        receivedCount = 0;
-        boolean sourceServes = state.links.values().stream().anyMatch(link -> link.toSource && link.serves());
-        needsSource = sourceServes && (needsSource || state.chunks.lackingCount() > SOURCE_PERIODS * chunksPerPeriod);
-    }
+    /** The wanted chunks, without the stripes of which pushed chunks may still arrive. */
+private BitSet settled() {
+BitSet chunks = wanted;
+for (BulkPeer link : state.links.values()) {
+if ((link.stopsDue > 0 || link.receivedBytes < link.settledBytes) && state.nowNanos - link.stoppedNanos < DRAIN_NANOS) {
+chunks = (BitSet) chunks.clone();
+chunks.andNot(state.ofStripes(chunks, link.stoppedStripes));
+}
+}
+return chunks;
+}
 
-    /** Leaves out what a peer with idle capacity has: if that arrives slowly, this node is the bottleneck. */
-    private BitSet wantedFromSource(BulkPeer source) {
-        BitSet chunks = source.offered(wanted);
-        boolean anySaturated = false;
-        for (BulkPeer link : state.links.values()) {
-            if (!link.toSource && link.serves()) {
-                anySaturated |= link.status.saturated();
-                if (!link.status.saturated()) {
-                    chunks.andNot(link.peerHas);
-                }
-            }
-        }
-        boolean isEnd = state.chunks.lackingCount() <= state.settings.endGameChunks();
-        return needsSource && (anySaturated || isEnd) ? chunks : new BitSet();
-    }
-
-    /** Members break ties differently, so that they have something to exchange. */
+/** Members break ties differently, so that they have something to exchange. */
     private List<Integer> rarest(BitSet offered, int count) {
         if (count <= 0 || offered.isEmpty()) {
             return List.of();
@@ -178,7 +156,7 @@ List<Integer> indexes = rarest(offered, room);
 
     /** Returns one chunk that an idle peer could deliver much sooner than the peer from which it was pulled, or none. */
     private List<Integer> late(BulkPeer idle) {
-        if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !needsSource)) {
+        if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !source.isBehind())) {
             return List.of();
         }
         long beforeNanos = state.nowNanos - Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);

@@ -210,7 +210,17 @@ return longest;
         return some;
     }
 
-    /** The bytes of the stripes that this node lacks. */
+    /** Those of the chunks that belong to one of the stripes; a new set. */
+BitSet ofStripes(BitSet all, StripeSet stripes) {
+BitSet some = new BitSet();
+for (int stripe = 0; stripe < stripeCount(); stripe++) {
+if (stripes.has(stripe)) { some.or(stripeChunks(stripe)); }
+}
+some.and(all);
+return some;
+}
+
+/** The bytes of the stripes that this node lacks. */
     long lackingBytes(StripeSet stripes) {
         long count = 0;
         for (int stripe = 0; stripe < upstreams.length; stripe++) {

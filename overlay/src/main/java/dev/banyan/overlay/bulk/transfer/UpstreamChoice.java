@@ -224,7 +224,9 @@ graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
         }
         link.toldStripes = stripes;
         if (stripes.isEmpty()) {
-            state.stop(link);
+            link.stoppedStripes = told;
+link.stoppedNanos = state.nowNanos;
+state.stop(link);
             return;
         }
         boolean more = stripes.count() != told.count() || (stripes.stripes() & ~told.stripes()) != 0;

@@ -1,0 +1,70 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import java.util.BitSet;
+/** Decides what a member may pull from the source: only what the other holders have failed to supply because their uplinks are full. */
+final class SourceDemand {
+    /** The other holders get this many periods for a chunk, and for the whole backlog, before the source helps. */
+    private static final int PERIODS = 4;
+
+    private final TransferState state;
+
+    /** The end of the source's chunks in each of the latest periods, oldest first. It grows while the source reads a pipe or downloads. */
+    private final int[] ends = new int[PERIODS];
+
+    private int receivedCount;
+    private double chunksPerPeriod;
+    private boolean behind;
+
+    SourceDemand(TransferState state) {
+        this.state = state;
+    }
+
+    void received() {
+        receivedCount++;
+    }
+
+    /** Call every {@link SendLoad#PERIOD_NANOS}. */
+    void endPeriod() {
+        chunksPerPeriod = (chunksPerPeriod + receivedCount) / 2;
+        receivedCount = 0;
+        System.arraycopy(ends, 1, ends, 0, PERIODS - 1);
+        boolean serves = false;
+        for (BulkPeer link : state.links.values()) {
+            if (link.toSource) {
+                ends[PERIODS - 1] = link.peerHas.length();
+                serves |= link.serves();
+            }
+        }
+        int backlog = ends[0] - state.chunks.inHand().get(0, ends[0]).cardinality();
+        behind = serves && backlog > (behind ? 0 : PERIODS * chunksPerPeriod);
+    }
+
+    /** Whether the source is idle while this node has a backlog. */
+    boolean isBehind() {
+        return behind;
+    }
+
+    /** Returns the wanted chunks to pull from the source. What a peer with idle capacity has is left out: if that arrives slowly, this node is the bottleneck. */
+    BitSet select(BulkPeer source, BitSet wanted) {
+        if (!behind) {
+            return new BitSet();
+        }
+        BitSet chunks = source.offered(wanted).get(0, ends[0]);
+        BitSet atSaturated = new BitSet();
+        for (BulkPeer link : state.links.values()) {
+            if (!link.toSource && link.serves()) {
+                if (link.status.saturated()) {
+                    atSaturated.or(link.peerHas);
+                } else {
+                    chunks.andNot(link.peerHas);
+                }
+            }
+        }
+        // A relay also fetches what no neighbour has, because it passes that on.
+        boolean takesUnseen = (state.relays && !atSaturated.isEmpty()) || state.chunks.lackingCount() <= state.settings.endGameChunks();
+        if (!takesUnseen) {
+            chunks.and(atSaturated);
+        }
+        return chunks;
+    }
+}
