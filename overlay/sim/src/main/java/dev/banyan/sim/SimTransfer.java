@@ -35,7 +35,7 @@ public final class SimTransfer implements SimLinks.Owner {
 
         void linksWanted(TransferHeader header);
 
-void peersWanted(TransferHeader header);
+        void peersWanted(TransferHeader header);
 
         void streamEnds(TransferHeader header);
 
@@ -64,11 +64,11 @@ void peersWanted(TransferHeader header);
     private static final String DIGEST = "0".repeat(64);
 
     /** Members that pull exchange hundreds of reports a second. A decision after each would dominate the cost of a simulation. */
-private static final long GATHER_NANOS = 20_000_000;
+    private static final long GATHER_NANOS = 20_000_000;
 
-private static final long UNKNOWN = Long.MIN_VALUE;
+    private static final long UNKNOWN = Long.MIN_VALUE;
 
-private final SimShell shell;
+    private final SimShell shell;
     private final SimLinks simLinks;
     private final SimDisk disk;
     /** What there was of the file; of fetched content, what there is. */
@@ -77,7 +77,7 @@ private final SimShell shell;
     private final RandomGenerator random;
     private final TransferCore core;
     private boolean batchOpen;
-private long wakeNanos = UNKNOWN;
+    private long wakeNanos = UNKNOWN;
     private final CoreInspection inside;
     private final boolean isSource;
     private final long lowWaterBytes;
@@ -217,7 +217,7 @@ private long wakeNanos = UNKNOWN;
     }
 
     private void carryOut(List<TransferEffect> effects) {
-wakeNanos = UNKNOWN;
+        wakeNanos = UNKNOWN;
         for (TransferEffect effect : effects) {
             effect.accept(runner);
         }
@@ -236,22 +236,26 @@ wakeNanos = UNKNOWN;
     }
 
     private static boolean isGossip(BulkFrame frame) {
-return frame instanceof BulkFrame.HaveList || frame instanceof BulkFrame.Status || frame instanceof BulkFrame.Decline;
-}
+        return frame instanceof BulkFrame.HaveList
+                || frame instanceof BulkFrame.Status
+                || frame instanceof BulkFrame.Decline;
+    }
 
-/** As {@link #batch}, but the core decides only with its next input, or after {@link #GATHER_NANOS}. */
-private void gather(TransferCore.Call call) {
-long dueNanos = Math.min(nextWakeNanos(), shell.now() + GATHER_NANOS);
-carryOut(core.batch(shell.now(), call));
-wakeNanos = dueNanos;
-}
+    /** As {@link #batch}, but the core decides only with its next input, or after {@link #GATHER_NANOS}. */
+    private void gather(TransferCore.Call call) {
+        long dueNanos = Math.min(nextWakeNanos(), shell.now() + GATHER_NANOS);
+        carryOut(core.batch(shell.now(), call));
+        wakeNanos = dueNanos;
+    }
 
-long nextWakeNanos() {
-if (wakeNanos == UNKNOWN) { wakeNanos = core.nextWakeNanos(); }
-return wakeNanos;
-}
+    long nextWakeNanos() {
+        if (wakeNanos == UNKNOWN) {
+            wakeNanos = core.nextWakeNanos();
+        }
+        return wakeNanos;
+    }
 
-void planned(List<Optional<NodeId>> parents) {
+    void planned(List<Optional<NodeId>> parents) {
         carryOut(core.planned(shell.now(), parents));
     }
 
@@ -312,8 +316,8 @@ void planned(List<Optional<NodeId>> parents) {
             return;
         }
         if (message instanceof SimWire.Control control && isGossip(control.frame())) {
-gather((present, now) -> present.frameReceived(now, bulk.number, control.frame()));
-} else if (message instanceof SimWire.Control control) {
+            gather((present, now) -> present.frameReceived(now, bulk.number, control.frame()));
+        } else if (message instanceof SimWire.Control control) {
             carryOut(core.frameReceived(shell.now(), bulk.number, control.frame()));
         } else if (message instanceof SimWire.Page page) {
             carryOut(core.pageReceived(shell.now(), bulk.number, page.page(), page.bytes(), ++lastHandle));
@@ -584,22 +588,26 @@ gather((present, now) -> present.frameReceived(now, bulk.number, control.frame()
             shell.after(0, () -> listener.linksWanted(core.header()));
         }
 
-@Override
-public void peersWanted(TransferEffect.PeersWanted effect) { shell.after(0, () -> listener.peersWanted(core.header())); }
+        @Override
+        public void peersWanted(TransferEffect.PeersWanted effect) {
+            shell.after(0, () -> listener.peersWanted(core.header()));
+        }
 
-@Override
-public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) {
-throw new IllegalStateException("no simulated link reports packet loss");
-}
+        @Override
+        public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) {
+            throw new IllegalStateException("no simulated link reports packet loss");
+        }
 
-@Override
-public void checkPath(TransferEffect.CheckPath effect) {
-// By then, an unlimited link has drained.
-shell.after(1, () -> {
-Bulk bulk = byNumber.get(effect.link());
-if (bulk != null && !bulk.unsent.isEmpty()) { batch((present, now) -> present.pathLimited(now, effect.link(), false)); }
-});
-}
+        @Override
+        public void checkPath(TransferEffect.CheckPath effect) {
+            // By then, an unlimited link has drained.
+            shell.after(1, () -> {
+                Bulk bulk = byNumber.get(effect.link());
+                if (bulk != null && !bulk.unsent.isEmpty()) {
+                    batch((present, now) -> present.pathLimited(now, effect.link(), false));
+                }
+            });
+        }
 
         @Override
         public void measured(TransferEffect.Measured effect) {

@@ -271,8 +271,10 @@ public final class SimTransfers implements SimTransfer.Listener {
         tell((directory, now) -> directory.bulkLinksWanted(now, header.id()));
     }
 
-@Override
-public void peersWanted(TransferHeader header) { tell((directory, now) -> directory.peersWanted(now, header.id())); }
+    @Override
+    public void peersWanted(TransferHeader header) {
+        tell((directory, now) -> directory.peersWanted(now, header.id()));
+    }
 
     @Override
     public void streamEnds(TransferHeader header) {

@@ -28,13 +28,17 @@ final class OutboundGroup {
 
     /** The nodes are 1 to 5 ms apart, and none is running yet. */
     OutboundGroup(long seed, int reachable, int outbound, Class<?> test) {
+        this(seed, reachable, outbound, test, SimGroups.settings(4));
+    }
+
+    OutboundGroup(long seed, int reachable, int outbound, Class<?> test, SimGroupSettings settings) {
         this.reachable = reachable;
         this.size = reachable + outbound;
         this.test = test;
         this.random = new SplittableRandom(seed);
         double[] x = random.doubles(size + 1).toArray();
         SimDelay delay = (a, b) -> 1_000_000 + (long) (4_000_000 * Math.abs(x[a] - x[b]));
-        SimGroupSettings settings = SimGroups.settings(4);
+
         this.group =
                 new SimGroup(seed, settings, delay, SimGroup.BuilderFactory.of(settings.builder()), new CodecSizes());
         this.simulation = group.simulation();

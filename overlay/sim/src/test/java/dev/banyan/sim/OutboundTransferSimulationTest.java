@@ -2,6 +2,8 @@ package dev.banyan.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
@@ -9,6 +11,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.List;
@@ -31,8 +34,19 @@ class OutboundTransferSimulationTest {
     }
 
     private static OutboundGroup group(long seed, int reachable, int outbound) {
+        return group(seed, reachable, outbound, SimGroups.settings(4));
+    }
+
+    /** Without the cap, the source would help the few relays, whose uplinks are the bottleneck. */
+    private static OutboundGroup cappedGroup(long seed, int reachable, int outbound) {
+        Config config =
+                ConfigFactory.parseString("banyan.bulk.max-source-copies = 1").withFallback(ConfigFactory.load());
+        return group(seed, reachable, outbound, SimGroupSettings.from(Section.at(config, "banyan"), 4));
+    }
+
+    private static OutboundGroup group(long seed, int reachable, int outbound, SimGroupSettings settings) {
         OutboundGroup members =
-                new OutboundGroup(seed, reachable, outbound, OutboundTransferSimulationTest.class).formTree();
+                new OutboundGroup(seed, reachable, outbound, OutboundTransferSimulationTest.class, settings).formTree();
         members.limitUplinks();
         return members;
     }
@@ -111,7 +125,7 @@ class OutboundTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void threeRelaysShareTheWorkOfFiftyAndTheSourceSendsOneCopy(long seed) {
-        OutboundGroup members = group(seed, 3, 50);
+        OutboundGroup members = cappedGroup(seed, 3, 50);
 
         Sent sent = Sent.toAll(members, 3, FILE, 4);
 
@@ -153,7 +167,7 @@ class OutboundTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void extraRelaysCarryAFileBetweenThemAndAreNotCounted(long seed) {
-        OutboundGroup members = group(seed, 5, 40);
+        OutboundGroup members = cappedGroup(seed, 5, 40);
         List<Integer> recipients = members.outbound().subList(1, seed % 2 == 0 ? 2 : 40);
 
         Sent sent = Sent.to(members, 5, recipients);

@@ -1,19 +1,20 @@
 package dev.banyan.sim;
 
-import java.util.ArrayList;
-import java.util.Optional;
-import com.typesafe.config.ConfigFactory;
-import java.util.function.ToLongFunction;
 import com.typesafe.config.Config;
-import dev.banyan.tree.config.Section;
-import java.util.stream.IntStream;
+import com.typesafe.config.ConfigFactory;
 import dev.banyan.overlay.bulk.transfer.TransferId;
-import dev.banyan.tree.sim.Simulation;
 import dev.banyan.overlay.bulk.transfer.TransferStats;
-import java.time.Duration;
-import java.util.Locale;
 import dev.banyan.overlay.transfers.SendSettings;
+import dev.banyan.tree.config.Section;
+import dev.banyan.tree.sim.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+
 /** One file on a {@link NetworkShape}, with the chunks and stripes that a real source would choose. */
 final class ShapedTransfer {
     private static final int FAN_OUT = 4;
@@ -28,13 +29,31 @@ final class ShapedTransfer {
     private int linksMax;
 
     ShapedTransfer(NetworkShape shape, long seed, String overrides) {
+        this(shape, seed, overrides, shape.hosts().size());
+    }
+
+    /** @param dialableCount the hosts after these only dial out */
+    ShapedTransfer(NetworkShape shape, long seed, String overrides, int dialableCount) {
         this.shape = shape;
         // Send buffers are as short as those of real slow links. Loss limits the window of TCP (Mathis et al. 1997).
-        String window = shape.loss() == 0 ? "" : ", window = " + (long) (1.22 * SEGMENT_BYTES / Math.sqrt(shape.loss()));
-        config = ConfigFactory.parseString("banyan.tree.sim { low-water = 8 KiB" + window + " }\n" + overrides).withFallback(ConfigFactory.load());
+        String window =
+                shape.loss() == 0 ? "" : ", window = " + (long) (1.22 * SEGMENT_BYTES / Math.sqrt(shape.loss()));
+        config = ConfigFactory.parseString("banyan.tree.sim { low-water = 8 KiB" + window + " }\n" + overrides)
+                .withFallback(ConfigFactory.load());
         SimGroupSettings settings = SimGroupSettings.from(Section.at(config, "banyan"), FAN_OUT);
-        group = new SimGroup(seed, settings, (a, b) -> shape.delay(a, b).toNanos(), SimGroup.BuilderFactory.nice(settings.nice()), new CodecSizes());
-        SimGroups.grown(group, shape.hosts().size(), Duration.ofSeconds(4), 1, Duration.ofSeconds(12));
+        group = new SimGroup(
+                seed,
+                settings,
+                (a, b) -> shape.delay(a, b).toNanos(),
+                SimGroup.BuilderFactory.nice(settings.nice()),
+                new CodecSizes());
+        if (dialableCount < shape.hosts().size()) {
+            group.useEdgeNodes(List.of(0));
+        }
+        IntStream.range(dialableCount, shape.hosts().size())
+                .forEach(host ->
+                        group.simulation().at(Duration.ofSeconds(5).toNanos(), "join", () -> group.joinOutbound(host)));
+        SimGroups.grown(group, dialableCount, Duration.ofSeconds(4), 1, Duration.ofSeconds(12));
         SimGroups.becomesOneTree(group, Duration.ofMinutes(1));
         for (int i = 0; i < shape.hosts().size(); i++) {
             limit(i, shape.hosts().get(i).rates());
@@ -49,7 +68,9 @@ final class ShapedTransfer {
     ShapedTransfer run(double boundsMax) {
         Simulation simulation = group.simulation();
         long begin = simulation.nowNanos();
-        shape.changes().forEach(change -> simulation.at(begin + change.after().toNanos(), "rates", () -> limit(change.host(), change.rates())));
+        shape.changes()
+                .forEach(change -> simulation.at(
+                        begin + change.after().toNanos(), "rates", () -> limit(change.host(), change.rates())));
         SendSettings send = SendSettings.from(Section.at(config, "banyan.bulk"), FAN_OUT);
         int stripes = send.stripesForSome(shape.fileBytes(), shape.hosts().size() - 1);
         id = group.send(0, shape.fileBytes(), send.preferredChunkBytes(shape.fileBytes(), stripes), stripes);
@@ -58,8 +79,11 @@ final class ShapedTransfer {
         do {
             simulation.runFor(STEP);
             seconds = (simulation.nowNanos() - begin) / 1e9;
-            waiting.removeIf(host -> group.node(host).isEmpty() || at(host).filter(transfer -> transfer.finishedNanos() >= 0).isPresent());
-            waiting.forEach(host -> at(host).ifPresent(transfer -> linksMax = Math.max(linksMax, transfer.linkedTo().size())));
+            waiting.removeIf(host -> group.node(host).isEmpty()
+                    || at(host).filter(transfer -> transfer.finishedNanos() >= 0)
+                            .isPresent());
+            waiting.forEach(host -> at(host).ifPresent(transfer ->
+                    linksMax = Math.max(linksMax, transfer.linkedTo().size())));
         } while (!waiting.isEmpty() && seconds < limit);
         return this;
     }
@@ -82,7 +106,11 @@ final class ShapedTransfer {
     }
 
     long sum(ToLongFunction<TransferStats> counter) {
-        return IntStream.range(0, shape.hosts().size()).mapToObj(this::at).flatMap(Optional::stream).mapToLong(transfer -> counter.applyAsLong(transfer.core().stats())).sum();
+        return IntStream.range(0, shape.hosts().size())
+                .mapToObj(this::at)
+                .flatMap(Optional::stream)
+                .mapToLong(transfer -> counter.applyAsLong(transfer.core().stats()))
+                .sum();
     }
 
     /** The most bulk links that a recipient has had at one time. */
@@ -92,7 +120,14 @@ final class ShapedTransfer {
 
     @Override
     public String toString() {
-        return String.format(Locale.ROOT, "%s, %d hosts: %.2f times the bound, %.2f source copies, %.1f %% duplicates, %d links",
-                shape.name(), shape.hosts().size(), ratio(), copiesFrom(0), 100 * duplicateShare(), linksMax);
+        return String.format(
+                Locale.ROOT,
+                "%s, %d hosts: %.2f times the bound, %.2f source copies, %.1f %% duplicates, %d links",
+                shape.name(),
+                shape.hosts().size(),
+                ratio(),
+                copiesFrom(0),
+                100 * duplicateShare(),
+                linksMax);
     }
 }

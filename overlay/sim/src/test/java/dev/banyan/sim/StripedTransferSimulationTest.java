@@ -12,7 +12,6 @@ import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -165,7 +164,6 @@ class StripedTransferSimulationTest {
         assertThat(wasted(group, id)).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.02);
     }
 
-
     @ParameterizedTest
     @MethodSource("seeds")
     void allWhoLiveGetItWhenOthersCrashFreezeOrComeOnNarrowUplinks(long seed) {
@@ -288,13 +286,11 @@ class StripedTransferSimulationTest {
         faults(grown(seed), seed);
     }
 
-
     @ParameterizedTest
     @MethodSource("seeds")
     void membersWhoPassOnNothingButWrongChunksAreLeftOut(long seed) {
         corrupted(grown(seed), seed);
     }
-
 
     /** One, a tenth or a fifth of those that pass on. */
     private static void corrupted(SimGroup group, long seed) {

@@ -33,18 +33,18 @@ final class BulkCodec {
     static final int PAGES_WANTED = FrameTypes.BULK_CONTROL_FIRST + 8;
     static final int COMPRESSION_QUERY = FrameTypes.BULK_CONTROL_FIRST + 9;
     static final int COMPRESSION_REPLY = FrameTypes.BULK_CONTROL_FIRST + 10;
-static final int STATUS = FrameTypes.BULK_CONTROL_FIRST + 11;
-static final int PULL = FrameTypes.BULK_CONTROL_FIRST + 12;
-static final int DECLINE = FrameTypes.BULK_CONTROL_FIRST + 13;
-static final int HAVE_LIST = FrameTypes.BULK_CONTROL_FIRST + 14;
+    static final int STATUS = FrameTypes.BULK_CONTROL_FIRST + 11;
+    static final int PULL = FrameTypes.BULK_CONTROL_FIRST + 12;
+    static final int DECLINE = FrameTypes.BULK_CONTROL_FIRST + 13;
+    static final int HAVE_LIST = FrameTypes.BULK_CONTROL_FIRST + 14;
     static final int CHUNK = FrameTypes.BULK_CHUNK_FIRST;
     /** Among the long frames because that of the most chunks, each with a page of its own, has 256 KiB. */
     static final int HAVE_MAP = FrameTypes.BULK_CHUNK_FIRST + 1;
     /** See {@link ChunkCompression}. */
     static final int COMPRESSED_CHUNK = FrameTypes.BULK_CHUNK_FIRST + 2;
 
-/** The leading bytes of the next chunk frame; see {@link ChunkFragments}. */
-static final int FRAGMENT = FrameTypes.BULK_CHUNK_FIRST + 3;
+    /** The leading bytes of the next chunk frame; see {@link ChunkFragments}. */
+    static final int FRAGMENT = FrameTypes.BULK_CHUNK_FIRST + 3;
 
     /** Bytes in front of the content of a page or chunk. */
     static final int INDEX_BYTES = 4;
@@ -109,10 +109,17 @@ static final int FRAGMENT = FrameTypes.BULK_CHUNK_FIRST + 3;
             case STOPPED -> new DecodedFrame.Control(new BulkFrame.Stopped(sum(in, "stopped")));
             case GRANT -> new DecodedFrame.Control(new BulkFrame.Grant(sum(in, "grant")));
             case REQUEST -> new DecodedFrame.Control(new BulkFrame.Request(indexes(in, "request")));
-case PULL -> new DecodedFrame.Control(new BulkFrame.Pull(indexes(in, "pull")));
-case DECLINE -> new DecodedFrame.Control(new BulkFrame.Decline(indexes(in, "decline")));
-case HAVE_LIST -> new DecodedFrame.Control(new BulkFrame.HaveList(indexes(in, "have-list")));
-case STATUS -> new DecodedFrame.Control(new BulkFrame.Status(stripes(in, "status"), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean(), in.readBoolean()));
+            case PULL -> new DecodedFrame.Control(new BulkFrame.Pull(indexes(in, "pull")));
+            case DECLINE -> new DecodedFrame.Control(new BulkFrame.Decline(indexes(in, "decline")));
+            case HAVE_LIST -> new DecodedFrame.Control(new BulkFrame.HaveList(indexes(in, "have-list")));
+            case STATUS ->
+                new DecodedFrame.Control(new BulkFrame.Status(
+                        stripes(in, "status"),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean(),
+                        in.readBoolean()));
             case PURE_RELAY -> new DecodedFrame.Control(new BulkFrame.PureRelay());
             case END -> end(in);
             case PAGES_WANTED ->
@@ -128,13 +135,15 @@ case STATUS -> new DecodedFrame.Control(new BulkFrame.Status(stripes(in, "status
     }
 
     private DecodedFrame haveMap(ByteBuf in) throws Refused {
-Bitmap chunks = bitmap(in, "chunks", header.chunkCount());
-Bitmap pages = bitmap(in, "pages", header.pageCount());
-CompressionSupport compression = in.isReadable() ? CompressionSupport.of(in.readUnsignedByte()) : CompressionSupport.NO;
-return new DecodedFrame.Control(new BulkFrame.HaveMap(chunks, pages, in.isReadable() && in.readBoolean()), compression);
-}
+        Bitmap chunks = bitmap(in, "chunks", header.chunkCount());
+        Bitmap pages = bitmap(in, "pages", header.pageCount());
+        CompressionSupport compression =
+                in.isReadable() ? CompressionSupport.of(in.readUnsignedByte()) : CompressionSupport.NO;
+        return new DecodedFrame.Control(
+                new BulkFrame.HaveMap(chunks, pages, in.isReadable() && in.readBoolean()), compression);
+    }
 
-private DecodedFrame have(ByteBuf in) throws Refused {
+    private DecodedFrame have(ByteBuf in) throws Refused {
         int first = index(in, "have", header.chunkCount());
         int last = index(in, "have", header.chunkCount());
         if (first > last) {
@@ -311,17 +320,25 @@ private DecodedFrame have(ByteBuf in) throws Refused {
             return PAGES_WANTED;
         }
 
-@Override
-public Integer status(BulkFrame.Status frame) { return STATUS; }
+        @Override
+        public Integer status(BulkFrame.Status frame) {
+            return STATUS;
+        }
 
-@Override
-public Integer pull(BulkFrame.Pull frame) { return PULL; }
+        @Override
+        public Integer pull(BulkFrame.Pull frame) {
+            return PULL;
+        }
 
-@Override
-public Integer decline(BulkFrame.Decline frame) { return DECLINE; }
+        @Override
+        public Integer decline(BulkFrame.Decline frame) {
+            return DECLINE;
+        }
 
-@Override
-public Integer haveList(BulkFrame.HaveList frame) { return HAVE_LIST; }
+        @Override
+        public Integer haveList(BulkFrame.HaveList frame) {
+            return HAVE_LIST;
+        }
     };
 
     private record Encoder(ByteBufAllocator allocator, CompressionSupport compression)
@@ -336,7 +353,8 @@ public Integer haveList(BulkFrame.HaveList frame) { return HAVE_LIST; }
                     .writeBytes(chunks)
                     .writeInt(frame.pages().size())
                     .writeBytes(pages)
-                    .writeByte(compression.code()).writeBoolean(frame.supportsPulls());
+                    .writeByte(compression.code())
+                    .writeBoolean(frame.supportsPulls());
         }
 
         @Override
@@ -345,14 +363,23 @@ public Integer haveList(BulkFrame.HaveList frame) { return HAVE_LIST; }
         }
 
         @Override
-        public ByteBuf upstream(BulkFrame.Upstream frame) { return stripes(frame.stripes()); }
+        public ByteBuf upstream(BulkFrame.Upstream frame) {
+            return stripes(frame.stripes());
+        }
 
-@Override
-public ByteBuf status(BulkFrame.Status frame) {
-return stripes(frame.pulled()).writeBoolean(frame.serves()).writeBoolean(frame.lagging()).writeBoolean(frame.saturated()).writeBoolean(frame.backlogged()).writeBoolean(frame.lossy());
-}
+        @Override
+        public ByteBuf status(BulkFrame.Status frame) {
+            return stripes(frame.pulled())
+                    .writeBoolean(frame.serves())
+                    .writeBoolean(frame.lagging())
+                    .writeBoolean(frame.saturated())
+                    .writeBoolean(frame.backlogged())
+                    .writeBoolean(frame.lossy());
+        }
 
-private ByteBuf stripes(StripeSet set) { return allocator.buffer(2 * Long.BYTES).writeByte(set.count()).writeLong(set.stripes()); }
+        private ByteBuf stripes(StripeSet set) {
+            return allocator.buffer(2 * Long.BYTES).writeByte(set.count()).writeLong(set.stripes());
+        }
 
         @Override
         public ByteBuf stopped(BulkFrame.Stopped frame) {
@@ -365,19 +392,27 @@ private ByteBuf stripes(StripeSet set) { return allocator.buffer(2 * Long.BYTES)
         }
 
         @Override
-        public ByteBuf request(BulkFrame.Request frame) { return indexes(frame.indexes()); }
+        public ByteBuf request(BulkFrame.Request frame) {
+            return indexes(frame.indexes());
+        }
 
-@Override
-public ByteBuf pull(BulkFrame.Pull frame) { return indexes(frame.indexes()); }
+        @Override
+        public ByteBuf pull(BulkFrame.Pull frame) {
+            return indexes(frame.indexes());
+        }
 
-@Override
-public ByteBuf decline(BulkFrame.Decline frame) { return indexes(frame.indexes()); }
+        @Override
+        public ByteBuf decline(BulkFrame.Decline frame) {
+            return indexes(frame.indexes());
+        }
 
-@Override
-public ByteBuf haveList(BulkFrame.HaveList frame) { return indexes(frame.indexes()); }
+        @Override
+        public ByteBuf haveList(BulkFrame.HaveList frame) {
+            return indexes(frame.indexes());
+        }
 
-private ByteBuf indexes(List<Integer> indexes) {
-int count = indexes.size();
+        private ByteBuf indexes(List<Integer> indexes) {
+            int count = indexes.size();
             if (count == 0 || count > REQUEST_MAX) {
                 throw new IllegalArgumentException("a request must have 1 to " + REQUEST_MAX + " indexes: " + count);
             }

@@ -44,13 +44,13 @@ final class BulkLinkPort implements LinkListener {
     private final NodeId peer;
     private final LinkRole role;
     private final Deque<ChunkSender.Outgoing> outbox = new ArrayDeque<>();
-private final ChunkSender.Progress sending = new ChunkSender.Progress();
-private final ChunkFragments fragments;
+    private final ChunkSender.Progress sending = new ChunkSender.Progress();
+    private final ChunkFragments fragments;
     private final Optional<Remote> remote;
     private final CompressionHandshake compression;
     private final List<Pacer> pacers;
     private boolean acceptsFragments;
-private long inboxBytes;
+    private long inboxBytes;
     private int number = -1;
     private @Nullable Link link;
 
@@ -63,7 +63,7 @@ private long inboxBytes;
         this.loop = wiring.loop();
         this.peer = peer;
         this.role = role;
-this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
+        this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkBytes());
         this.compression = new CompressionHandshake(wiring.settings().patch(), parts.disk());
         Stream<Pacer> limits =
                 parts.file().isOriginal() ? Stream.of(wiring.limit(), wiring.sourceLimit()) : Stream.of(wiring.limit());
@@ -88,18 +88,20 @@ this.fragments = new ChunkFragments(wiring.allocator(), driver.header().chunkByt
 
     @Override
     public void received(Link from, Frame frame) {
-if (!fragments.concerns(frame)) {
-receivedWhole(from, frame);
-} else if (fragments.fits(frame)) {
-Frame whole = fragments.add(frame);
-if (whole != null) { receivedWhole(from, whole); }
-} else {
-frame.release();
-refuse(from, "the fragments of a chunk exceed the chunk size");
-}
-}
+        if (!fragments.concerns(frame)) {
+            receivedWhole(from, frame);
+        } else if (fragments.fits(frame)) {
+            Frame whole = fragments.add(frame);
+            if (whole != null) {
+                receivedWhole(from, whole);
+            }
+        } else {
+            frame.release();
+            refuse(from, "the fragments of a chunk exceed the chunk size");
+        }
+    }
 
-private void receivedWhole(Link from, Frame frame) {
+    private void receivedWhole(Link from, Frame frame) {
         if (!BulkCodec.knows(frame.type())) {
             frame.release();
             from.ignored();
@@ -112,7 +114,7 @@ private void receivedWhole(Link from, Frame frame) {
             public void control(DecodedFrame.Control control) {
                 payload.release();
                 compression.stated(control.compression());
-acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
+                acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supportsPulls();
                 handOver(from, CONTROL_COST_BYTES, EMPTY, () -> links.received(BulkLinkPort.this, control.frame()));
             }
 
@@ -188,7 +190,7 @@ acceptsFragments |= control.frame() instanceof BulkFrame.HaveMap map && map.supp
 
     @Override
     public void closed(LinkEnd end) {
-fragments.close();
+        fragments.close();
         driver.execute(() -> links.closed(this, end));
     }
 
@@ -244,8 +246,12 @@ fragments.close();
         return outbox;
     }
 
-ChunkSender.Progress sending() { return sending; }
+    ChunkSender.Progress sending() {
+        return sending;
+    }
 
-/** Whether the peer reassembles {@link ChunkFragments}. */
-boolean acceptsFragments() { return acceptsFragments; }
+    /** Whether the peer reassembles {@link ChunkFragments}. */
+    boolean acceptsFragments() {
+        return acceptsFragments;
+    }
 }

@@ -1,9 +1,10 @@
 package dev.banyan.overlay.bulk;
 
-import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.ByteBuf;
-import org.jspecify.annotations.Nullable;
 import dev.banyan.overlay.link.frame.Frame;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufAllocator;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Reassembles the chunks of one link. A large chunk would block the control frames of a slow link for many seconds, so it is sent as
  * {@link BulkCodec#FRAGMENT} frames, followed by an ordinary chunk frame with the remainder. Used on the transfer's event loop only.
@@ -28,13 +29,13 @@ final class ChunkFragments {
 
     /** Whether the frame leaves the chunk within the transfer's chunk size. */
     boolean fits(Frame frame) {
-        return frame.payload().readableBytes() <= (head == null ? frameBytesMax : head.writableBytes());
+        return frame.payload().readableBytes() <= (head == null ? frameBytesMax : head.maxWritableBytes());
     }
 
     /** Consumes a frame that {@link #fits}. Returns the whole chunk frame, which the caller releases, or null if more is to come. */
     @Nullable
     Frame add(Frame frame) {
-        ByteBuf bytes = head == null ? allocator.ioBuffer(frameBytesMax, frameBytesMax) : head;
+        ByteBuf bytes = head == null ? allocator.ioBuffer(frame.payload().readableBytes(), frameBytesMax) : head;
         bytes.writeBytes(frame.payload());
         frame.release();
         head = frame.type() == BulkCodec.FRAGMENT ? bytes : null;

@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ChunkSender {
     /** A link whose last chunk took longer than this gets the next one in fragments. */
-private static final long SLOW_CHUNK_NANOS = 200_000_000;
+    private static final long SLOW_CHUNK_NANOS = 200_000_000;
 
-private final TransferRunner.Wiring wiring;
+    private final TransferRunner.Wiring wiring;
     private final CompressionPolicy policy;
     private final TransferFile file;
     private final DiskQueue disk;
@@ -41,19 +41,19 @@ private final TransferRunner.Wiring wiring;
     }
 
     /** How far a link is with the chunk that it is sending. */
-static final class Progress {
-/** The bytes that the link has yet to take. */
-private @Nullable ByteBuf rest;
+    static final class Progress {
+        /** The bytes that the link has yet to take. */
+        private @Nullable ByteBuf rest;
 
-/** Reports the chunk to the core; null while the link has none. */
-private TransferCore.@Nullable Call done;
+        /** Reports the chunk to the core; null while the link has none. */
+        private TransferCore.@Nullable Call done;
 
-private int frameType;
-private long beganNanos;
-private boolean slow = true;
-}
+        private int frameType;
+        private long beganNanos;
+        private boolean slow = true;
+    }
 
-/** One chunk on its way to one link. */
+    /** One chunk on its way to one link. */
     static final class Outgoing {
         private final BulkLinkPort port;
         private final int index;
@@ -112,41 +112,44 @@ private boolean slow = true;
             begin(next, next.frame);
             next = port.outbox().peek();
         }
-        policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), (next != null || port.sending().done != null) && !link.writable());
+        policy.linkFull(
+                wiring.nanoClock().getAsLong(),
+                port.number(),
+                (next != null || port.sending().done != null) && !link.writable());
     }
 
     /** Continues the link's current chunk, and returns whether the link can take another. */
-private boolean finishCurrent(BulkLinkPort port, Link link) {
-Progress current = port.sending();
-while (current.rest != null && link.writable()) {
-ByteBuf rest = current.rest;
-if (current.slow && port.acceptsFragments() && rest.readableBytes() >= 2 * ChunkFragments.FRAGMENT_BYTES) {
-link.send(BulkCodec.FRAGMENT, rest.readSlice(ChunkFragments.FRAGMENT_BYTES));
-} else {
-current.rest = null;
-link.send(current.frameType, rest);
-rest.release();
-}
-}
-TransferCore.Call done = current.done;
-if (done != null && current.rest == null && link.writable()) {
-current.done = null;
-current.slow = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
-calls.accept(done);
-}
-return current.done == null && link.writable();
-}
+    private boolean finishCurrent(BulkLinkPort port, Link link) {
+        Progress current = port.sending();
+        while (current.rest != null && link.writable()) {
+            ByteBuf rest = current.rest;
+            if (current.slow && port.acceptsFragments() && rest.readableBytes() >= 2 * ChunkFragments.FRAGMENT_BYTES) {
+                link.send(BulkCodec.FRAGMENT, rest.readSlice(ChunkFragments.FRAGMENT_BYTES));
+            } else {
+                current.rest = null;
+                link.send(current.frameType, rest);
+                rest.release();
+            }
+        }
+        TransferCore.Call done = current.done;
+        if (done != null && current.rest == null && link.writable()) {
+            current.done = null;
+            current.slow = wiring.nanoClock().getAsLong() - current.beganNanos > SLOW_CHUNK_NANOS;
+            calls.accept(done);
+        }
+        return current.done == null && link.writable();
+    }
 
-private void begin(Outgoing first, ByteBuf plain) {
+    private void begin(Outgoing first, ByteBuf plain) {
         BulkLinkPort port = first.port;
         port.outbox().remove();
         ByteBuf compressed = port.compression().isPossible() ? first.compressed : null;
         ByteBuf frame = compressed == null ? plain : compressed;
         int wireBytes = frame.readableBytes() - BulkCodec.INDEX_BYTES;
         Progress current = port.sending();
-current.frameType = compressed == null ? BulkCodec.CHUNK : BulkCodec.COMPRESSED_CHUNK;
-current.rest = frame.retainedSlice();
-current.beganNanos = wiring.nanoClock().getAsLong();
+        current.frameType = compressed == null ? BulkCodec.CHUNK : BulkCodec.COMPRESSED_CHUNK;
+        current.rest = frame.retainedSlice();
+        current.beganNanos = wiring.nanoClock().getAsLong();
         meter.sent(port, plain.readableBytes() - BulkCodec.INDEX_BYTES, wireBytes);
         policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
         policy.sent(wireBytes);
@@ -206,9 +209,12 @@ current.beganNanos = wiring.nanoClock().getAsLong();
     void dropAll(BulkLinkPort port) {
         port.outbox().forEach(Outgoing::drop);
         port.outbox().clear();
-Progress current = port.sending();
-if (current.rest != null) { current.rest.release(); current.rest = null; }
-current.done = null;
+        Progress current = port.sending();
+        if (current.rest != null) {
+            current.rest.release();
+            current.rest = null;
+        }
+        current.done = null;
         policy.linkFull(wiring.nanoClock().getAsLong(), port.number(), false);
     }
 

@@ -199,17 +199,23 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
         wiring.listener().linksWanted();
     }
 
-@Override
-public void peersWanted(TransferEffect.PeersWanted effect) { wiring.listener().peersWanted(); }
+    @Override
+    public void peersWanted(TransferEffect.PeersWanted effect) {
+        wiring.listener().peersWanted();
+    }
 
-@Override
-public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) { wiring.listener().parallelLinksWanted(effect.peer()); }
+    @Override
+    public void parallelLinksWanted(TransferEffect.ParallelLinksWanted effect) {
+        wiring.listener().parallelLinksWanted(effect.peer());
+    }
 
-@Override
-public void checkPath(TransferEffect.CheckPath effect) {
-Link link = linkOf(effect.link());
-if (link != null && link.isPathLimited()) { driver.batch((core, now) -> core.pathLimited(now, effect.link(), false)); }
-}
+    @Override
+    public void checkPath(TransferEffect.CheckPath effect) {
+        Link link = linkOf(effect.link());
+        if (link != null && link.isPathLimited()) {
+            driver.batch((core, now) -> core.pathLimited(now, effect.link(), false));
+        }
+    }
 
     @Override
     public void measured(TransferEffect.Measured effect) {

@@ -73,11 +73,11 @@ public interface TransferListener {
     /** Others take from this node what it does not have: it needs links to all its neighbours that may. */
     void linksWanted();
 
-/** This node has begun to pull, and needs links to more holders. */
-default void peersWanted() {}
+    /** This node has begun to pull, and needs links to more holders. */
+    default void peersWanted() {}
 
-/** Packet loss limits the link from this peer, so this node needs several. */
-default void parallelLinksWanted(NodeId peer) {}
+    /** Packet loss limits the link from this peer, so this node needs several. */
+    default void parallelLinksWanted(NodeId peer) {}
 
     /** Everything is given back: links are closing, the file is closed, no buffer is held. */
     void ended();

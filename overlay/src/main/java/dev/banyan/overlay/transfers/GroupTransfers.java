@@ -608,11 +608,15 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             pass((coordinator, now) -> coordinator.bulkLinksWanted(now, id));
         }
 
-@Override
-public void peersWanted() { pass((coordinator, now) -> coordinator.peersWanted(now, id)); }
+        @Override
+        public void peersWanted() {
+            pass((coordinator, now) -> coordinator.peersWanted(now, id));
+        }
 
-@Override
-public void parallelLinksWanted(NodeId peer) { pass((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer)); }
+        @Override
+        public void parallelLinksWanted(NodeId peer) {
+            pass((coordinator, now) -> coordinator.parallelLinksWanted(now, id, peer));
+        }
 
         @Override
         public void ended() {

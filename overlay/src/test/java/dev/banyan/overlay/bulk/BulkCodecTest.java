@@ -55,9 +55,12 @@ class BulkCodecTest {
                 new BulkFrame.HaveMap(Bitmap.all(7), Bitmap.none(0)),
                 BulkFrame.End.of(1L << 40, "0123456789abcdef".repeat(4)),
                 new BulkFrame.HaveMap(Bitmap.none(CHUNKS), Bitmap.none(PAGES), true),
-new BulkFrame.Status(new StripeSet(4, 5), true, false, true, false, false),
-new BulkFrame.Status(new StripeSet(4, 0), false, true, true, false, true),
-new BulkFrame.Pull(List.of(0, CHUNKS - 1)), new BulkFrame.Decline(List.of(7)), new BulkFrame.HaveList(List.of(1, 9)), new BulkFrame.PagesWanted(PAGES),
+                new BulkFrame.Status(new StripeSet(4, 5), true, false, true, false, false),
+                new BulkFrame.Status(new StripeSet(4, 0), false, true, true, false, true),
+                new BulkFrame.Pull(List.of(0, CHUNKS - 1)),
+                new BulkFrame.Decline(List.of(7)),
+                new BulkFrame.HaveList(List.of(1, 9)),
+                new BulkFrame.PagesWanted(PAGES),
                 new BulkFrame.PureRelay())) {
             ByteBuf payload = BulkCodec.encode(frame, CompressionSupport.UNKNOWN, UnpooledByteBufAllocator.DEFAULT);
             assertThat(codec.decode(new Frame(BulkCodec.typeOf(frame), payload)))

@@ -148,7 +148,8 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 true,
                                 false,
                                 List.of(List.of(0), List.of()),
-                                List.of(0), Optional.empty()))),
+                                List.of(0),
+                                Optional.empty()))),
                 new TransferMessage.SlotWanted(
                         SOURCE, 9, Site.labelled("eu/a"), 20_000_000, new SiteSlot.Request(true, 1 << 16, 1 << 20)),
                 new TransferMessage.SlotGranted(SOURCE, 9, new SiteSlot(5_000_000, 400_000_000, 1 << 20)),

@@ -1,6 +1,7 @@
 package dev.banyan.tree.sim;
 
 import java.util.Arrays;
+
 /** The rate at which each node receives, shared by its links in the order of their messages. */
 final class Downlinks {
     /** Bits per second per node; 0 is unlimited. */
@@ -10,7 +11,8 @@ final class Downlinks {
 
     void limit(int node, long bitsPerSecond) {
         if (bitsPerSecond < 0) {
-            throw new IllegalArgumentException("bitsPerSecond of node " + node + " must not be negative: " + bitsPerSecond);
+            throw new IllegalArgumentException(
+                    "bitsPerSecond of node " + node + " must not be negative: " + bitsPerSecond);
         }
         if (node >= rates.length) {
             rates = Arrays.copyOf(rates, 2 * node + 1);

@@ -6,10 +6,10 @@ import dev.banyan.tree.sim.SimLinkEnd.State;
 /** Moves what processes wrote from the send buffers of links onto their way: window, uplink, departure. */
 final class LinkSender {
     /** A link stops sending while its data would wait longer than this for the peer's downlink. */
-private static final long DOWNLINK_QUEUE_NANOS = 50_000_000;
+    private static final long DOWNLINK_QUEUE_NANOS = 50_000_000;
 
-final Downlinks downlinks = new Downlinks();
-private final Timeline timeline;
+    final Downlinks downlinks = new Downlinks();
+    private final Timeline timeline;
     private final Network network;
     private final SimMetrics metrics;
     private final Uplinks uplinks;
@@ -99,13 +99,14 @@ private final Timeline timeline;
         }
         if (!peer.dead && peer.state != State.CLOSED) {
             long now = timeline.nowNanos();
-long turn = first.bytes() <= buffers.expressBytes() ? now : downlinks.enqueue(end.peerNode, first.bytes(), now);
-sendOff(peer, turn, message, first.bytes());
-if (turn - now > DOWNLINK_QUEUE_NANOS) {
-end.stalled = true;
-end.resumes = true;
-timeline.schedule(turn - DOWNLINK_QUEUE_NANOS, EventKind.LINK_RESUME, node.index, 0, end, null);
-}
+            long turn =
+                    first.bytes() <= buffers.expressBytes() ? now : downlinks.enqueue(end.peerNode, first.bytes(), now);
+            sendOff(peer, turn, message, first.bytes());
+            if (turn - now > DOWNLINK_QUEUE_NANOS) {
+                end.stalled = true;
+                end.resumes = true;
+                timeline.schedule(turn - DOWNLINK_QUEUE_NANOS, EventKind.LINK_RESUME, node.index, 0, end, null);
+            }
         }
     }
 

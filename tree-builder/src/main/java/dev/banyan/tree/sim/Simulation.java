@@ -50,11 +50,11 @@ public final class Simulation implements SimView {
         kernel.uplinks.limit(node, bitsPerSecond);
     }
 
-/** Limits both directions of a node's access link, in bits per second; both must be positive. Survives restarts. */
-public void limitAccess(int node, long upBitsPerSecond, long downBitsPerSecond) {
-limitUplink(node, upBitsPerSecond);
-kernel.sender.downlinks.limit(node, downBitsPerSecond);
-}
+    /** Limits both directions of a node's access link, in bits per second; both must be positive. Survives restarts. */
+    public void limitAccess(int node, long upBitsPerSecond, long downBitsPerSecond) {
+        limitUplink(node, upBitsPerSecond);
+        kernel.sender.downlinks.limit(node, downBitsPerSecond);
+    }
 
     /** A generator for a node's process: the same for the same seed and node, whatever else happens. */
     public RandomGenerator randomFor(int node) {

@@ -41,7 +41,7 @@ public record CoordinatorSettings(
         Duration planInterval,
         int inlineMax,
         long inlineBytesPerSecond,
-        
+
         Duration leaveTimeout) {
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static CoordinatorSettings from(Section bulk) {
@@ -64,8 +64,8 @@ public record CoordinatorSettings(
                             + Durations.text(returnedKeep));
         }
         // Has no effect; read so that configurations of earlier releases stay valid.
-bulk.intBetween(0, 1000, "max-chain", 64);
-return new CoordinatorSettings(
+        bulk.intBetween(0, 1000, "max-chain", 64);
+        return new CoordinatorSettings(
                 bulk.intBetween(1, 10_000, "max-transfers"),
                 bulk.intBetween(1, 1_000_000, "max-members", 100_000),
                 bulk.intBetween(1, 100_000, "max-ended", 1024),
@@ -82,7 +82,6 @@ return new CoordinatorSettings(
                 (int) bulk.bytesBetween(0, 32 * 1024, "inline-limit", 16 * 1024),
                 // A quarter of what a link may have unsent.
                 bulk.bytesBetween(0, 8 * 1024 * 1024, "inline-bytes-per-second", 256 * 1024),
-                
                 bulk.duration("leave-timeout"));
     }
 }

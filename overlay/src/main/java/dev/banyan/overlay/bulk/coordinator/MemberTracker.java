@@ -126,7 +126,8 @@ final class MemberTracker {
         return all == null || plan == null || member == null
                 ? Optional.empty()
                 : Optional.of(
-                        Route.of(plan, member, transfer.recipientTest().test(node), other -> !all.containsKey(other)).withPullPeers(plan, member.site(), transfer.header));
+                        Route.of(plan, member, transfer.recipientTest().test(node), other -> !all.containsKey(other))
+                                .withPullPeers(plan, member.site(), transfer.header));
     }
 
     /** Those of {@link #members} that are to get the file, its source, and the extra relays that they need. */
@@ -459,7 +460,7 @@ final class MemberTracker {
         RosterMember before = all.get(member);
         if (before != null) {
             all.put(member, before.with(rate));
-            
+
             snapshot = null;
             transfers.all().forEach(transfer -> transfer.schedule.ratesChanged());
         }

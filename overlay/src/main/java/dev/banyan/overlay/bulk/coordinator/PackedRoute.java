@@ -1,25 +1,31 @@
 package dev.banyan.overlay.bulk.coordinator;
 
-import java.util.Optional;
 import dev.banyan.overlay.bulk.plan.Route;
 import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A {@link Route} in a message, which lists each peer once and refers to it by index. */
 public record PackedRoute(
-        NodeId node, boolean seated, boolean recipient, List<List<Integer>> candidates, List<Integer> children, Optional<List<Integer>> pullPeers) {
+        NodeId node,
+        boolean seated,
+        boolean recipient,
+        List<List<Integer>> candidates,
+        List<Integer> children,
+        Optional<List<Integer>> pullPeers) {
     public PackedRoute {
         candidates = candidates.stream().map(List::copyOf).toList();
         children = List.copyOf(children);
         boolean fits = !candidates.isEmpty()
                 && candidates.size() <= StripeSet.COUNT_MAX
                 && candidates.stream().allMatch(ofStripe -> ofStripe.size() <= Route.CANDIDATES_MAX)
-                && children.size() <= Route.CHILDREN_MAX && pullPeers.map(List::size).orElse(0) <= Route.PULL_PEERS_MAX;
+                && children.size() <= Route.CHILDREN_MAX
+                && pullPeers.map(List::size).orElse(0) <= Route.PULL_PEERS_MAX;
         if (!fits) {
             throw new IllegalArgumentException("the route of " + node + " has an invalid number of stripes or peers");
         }
@@ -35,11 +41,13 @@ public record PackedRoute(
                 route.seated(),
                 route.recipient(),
                 route.candidates().stream().map(pack).toList(),
-                pack.apply(route.children()), route.pullPeers().map(pack));
+                pack.apply(route.children()),
+                route.pullPeers().map(pack));
     }
 
     void requireIndicesBelow(int peerCount) {
-        if (Stream.concat(candidates.stream(), Stream.of(children, pullPeers.orElse(List.of()))).flatMap(List::stream)
+        if (Stream.concat(candidates.stream(), Stream.of(children, pullPeers.orElse(List.of())))
+                .flatMap(List::stream)
                 .anyMatch(index -> index < 0 || index >= peerCount)) {
             throw new IllegalArgumentException(
                     "the route of " + node + " refers to a peer that its message does not list");
@@ -50,6 +58,11 @@ public record PackedRoute(
         Function<List<Integer>, List<Routing.Peer>> unpack =
                 indices -> indices.stream().map(peers::get).toList();
         return new Route(
-                node, seated, recipient, candidates.stream().map(unpack).toList(), unpack.apply(children), pullPeers.map(unpack));
+                node,
+                seated,
+                recipient,
+                candidates.stream().map(unpack).toList(),
+                unpack.apply(children),
+                pullPeers.map(unpack));
     }
 }

@@ -37,7 +37,7 @@ final class PlanSchedule {
 
     private long lookedNanos = NEVER_YET;
     private long plannedNanos = NEVER_YET;
-    
+
     /** A plan is needed that has to wait until then. */
     private long neededNanos = TreeProtocol.NEVER;
 
@@ -89,16 +89,12 @@ final class PlanSchedule {
      *
      * @param starved whether this node is short of CPU time, which extends the time until the next plan
      */
-    PlanJob begin(
-            SortedMap<NodeId, RosterMember> roster,
-            StripePlan.Version version,
-            
-            boolean starved,
-            long nowNanos) {
+    PlanJob begin(SortedMap<NodeId, RosterMember> roster, StripePlan.Version version, boolean starved, long nowNanos) {
+
         intervalNanos = leastIntervalNanos
                 * Math.max(1, Math.min(INTERVALS_MAX, roster.size() / MEMBERS_PER_INTERVAL))
                 * (starved ? STARVED_INTERVALS : 1);
-        
+
         long intervals = plannedNanos == NEVER_YET ? Long.MAX_VALUE : (nowNanos - plannedNanos) / intervalNanos;
         PlanJob job = new PlanJob(planner, roster, version, intervals);
         if (replaced) {
@@ -123,7 +119,7 @@ final class PlanSchedule {
             neededNanos = plannedNanos + job.patience() * intervalNanos;
         }
         plannedNanos = job.plan().isPresent() ? lookedNanos : plannedNanos;
-        
+
         return true;
     }
 }

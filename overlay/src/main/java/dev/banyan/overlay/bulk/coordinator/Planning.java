@@ -59,7 +59,7 @@ final class Planning {
         long epoch = transfer.planVersion().map(StripePlan.Version::epoch).orElse(0L) + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
         transfer.schedule.spokes(roster.spokes());
-        PlanJob job = transfer.schedule.begin(members, version,  starved, nowNanos);
+        PlanJob job = transfer.schedule.begin(members, version, starved, nowNanos);
         if (transfer.header.recipients().isSelection()
                 || (members.size() > WHOLE_SEATS_MAX && roster.supportsRoutes())) {
             job.divide(transfer.recipientTest());

@@ -5,8 +5,8 @@ import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.plan.Routing;
 import dev.banyan.overlay.bulk.transfer.AccessRate;
 import dev.banyan.overlay.bulk.transfer.MemberState;
-import dev.banyan.overlay.bulk.transfer.ParallelLinks;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
+import dev.banyan.overlay.bulk.transfer.ParallelLinks;
 import dev.banyan.overlay.bulk.transfer.SiteSlot;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -185,22 +185,24 @@ public final class TransferCoordinator {
     }
 
     /** This node has begun to pull; see {@link TransferEffect.PeersWanted}. */
-public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
-TransferRecord transfer = transfers.get(id);
-if (transfer != null) { upstreams.addPullPeers(transfer, nowNanos); }
-return update(nowNanos);
-}
+    public List<CoordinatorEffect> peersWanted(long nowNanos, TransferId id) {
+        TransferRecord transfer = transfers.get(id);
+        if (transfer != null) {
+            upstreams.addPullPeers(transfer, nowNanos);
+        }
+        return update(nowNanos);
+    }
 
-/** See {@link TransferEffect.ParallelLinksWanted}. */
-public List<CoordinatorEffect> parallelLinksWanted(long nowNanos, TransferId id, NodeId peer) {
-Optional<String> address = peer(id, peer).map(Routing.Peer::dataAddress);
-for (int i = 1; address.isPresent() && i < ParallelLinks.COUNT; i++) {
-effects.add(new CoordinatorEffect.OpenBulkLink(id, peer, address));
-}
-return update(nowNanos);
-}
+    /** See {@link TransferEffect.ParallelLinksWanted}. */
+    public List<CoordinatorEffect> parallelLinksWanted(long nowNanos, TransferId id, NodeId peer) {
+        Optional<String> address = peer(id, peer).map(Routing.Peer::dataAddress);
+        for (int i = 1; address.isPresent() && i < ParallelLinks.COUNT; i++) {
+            effects.add(new CoordinatorEffect.OpenBulkLink(id, peer, address));
+        }
+        return update(nowNanos);
+    }
 
-/** How far this node itself is; what {@link TransferEffect.Progressed} says. */
+    /** How far this node itself is; what {@link TransferEffect.Progressed} says. */
     public List<CoordinatorEffect> localState(long nowNanos, TransferId id, MemberState state) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {

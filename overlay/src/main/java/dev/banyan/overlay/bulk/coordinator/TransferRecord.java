@@ -47,9 +47,12 @@ final class TransferRecord {
     /** Who is to push each stripe to this node as things are: the parents of the plan, or backups. */
     List<Optional<NodeId>> upstreams = List.of();
     /** Whether this node pulls, and therefore also dials its {@link Routing#pullPeers}. */
-boolean pulls;
+    boolean pulls;
 
-/** Those that were such and could not be reached when it was last tried. */
+/** The latest that it has learnt. A new route has none, and must not end their links. */
+List<Routing.Peer> pullPeers = List.of();
+
+    /** Those that were such and could not be reached when it was last tried. */
     final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
     /** Members of the plan to which a bulk link has been open. */
     final TreeSet<NodeId> reachedPeers = new TreeSet<>();
@@ -187,8 +190,7 @@ boolean pulls;
 
     private static PlanSchedule newSchedule(TransferHeader header, CoordinatorSettings settings) {
         return new PlanSchedule(
-                new StripePlanner(header),
-                settings.planInterval().toNanos());
+                new StripePlanner(header), settings.planInterval().toNanos());
     }
 
     /** Includes this record in the coordinator's next update. */

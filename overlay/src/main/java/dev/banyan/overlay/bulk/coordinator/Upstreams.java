@@ -91,12 +91,12 @@ final class Upstreams {
     }
 
     /** Dials more holders from now on. */
-void addPullPeers(TransferRecord transfer, long nowNanos) {
-transfer.pulls = true;
-aimAnew(transfer, nowNanos);
-}
+    void addPullPeers(TransferRecord transfer, long nowNanos) {
+        transfer.pulls = true;
+        aimAnew(transfer, nowNanos);
+    }
 
-private void aimAnew(TransferRecord transfer, long nowNanos) {
+    private void aimAnew(TransferRecord transfer, long nowNanos) {
         Routing routing = transfer.routing;
         if (routing == null) {
             return;
@@ -183,12 +183,14 @@ private void aimAnew(TransferRecord transfer, long nowNanos) {
                     .ifPresent(backup -> dial(transfer, routing, backup));
         }
         Optional<List<Routing.Peer>> pullPeers = transfer.pulls ? routing.pullPeers(transfer.header) : Optional.of(List.of());
-for (Routing.Peer peer : pullPeers.orElse(List.of())) {
-if (!transfer.avoidedUpstreams.contains(peer.node())) { transfer.plannedParents.put(peer.node(), peer.dataAddress()); }
-}
-if (transfer.upstreams.contains(Optional.<NodeId>empty()) || pullPeers.isEmpty()) {
-            transfer.routes.askAt(nowNanos);
+transfer.pullPeers = pullPeers.orElse(transfer.pullPeers);
+for (Routing.Peer peer : transfer.pullPeers) {
+            if (!transfer.avoidedUpstreams.contains(peer.node())
+                    && !peer.node().name().equals(neighbourhood.self.name())) {
+                transfer.plannedParents.put(peer.node(), peer.dataAddress());
+            }
         }
+        if (transfer.upstreams.contains(Optional.<NodeId>empty()) ) { transfer.routes.askAt(nowNanos); } else if (pullPeers.isEmpty() && transfer.pullPeers.isEmpty()) { transfer.routes.askForPullPeers(nowNanos); }
     }
 
     /** A plan may still name an earlier incarnation of this node. */

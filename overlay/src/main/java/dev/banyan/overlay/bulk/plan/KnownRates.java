@@ -22,8 +22,6 @@ final class KnownRates {
                 .toArray());
     }
 
-
-
     /**
      * Returns a quantile of the known rates.
      *

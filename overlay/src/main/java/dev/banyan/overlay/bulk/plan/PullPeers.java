@@ -1,15 +1,16 @@
 package dev.banyan.overlay.bulk.plan;
 
-import java.util.ArrayList;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.Collections;
-import java.util.Map;
-import dev.banyan.tree.protocol.Site;
-import java.util.Set;
-import java.util.List;
-import dev.banyan.tree.protocol.NodeId;
+
 /**
  * The links that members add to a plan while they pull. The dialable members of a site form a ring, and each dials a few within the half that follows
  * it. So no pair dials each other, and each member accepts as many links as it dials. A bounded sample also dials the source.
@@ -31,7 +32,9 @@ final class PullPeers {
         for (int index = 0; index < plan.seats().size(); index++) {
             StripePlan.Seat seat = plan.seats().get(index);
             if (seat.parents().get(0) != StripePlan.NO_PARENT) {
-                (seat.node().isDialable() ? rings : outbound).computeIfAbsent(seat.siteOrNone(), site -> new ArrayList<>()).add(index);
+                (seat.node().isDialable() ? rings : outbound)
+                        .computeIfAbsent(seat.siteOrNone(), site -> new ArrayList<>())
+                        .add(index);
             }
         }
     }
@@ -53,8 +56,12 @@ final class PullPeers {
             }
         }
         int sample = header.sourcePeerCount();
-        if (position >= 0 && (long) position * sample % alike.size() < sample && header.source().isDialable()) {
-            plan.seatOf(header.source()).filter(source -> plan.seats().get(source).siteOrNone().equals(site)).ifPresent(chosen::add);
+        if (position >= 0
+                && (long) position * sample % alike.size() < sample
+                && header.source().isDialable()) {
+            plan.seatOf(header.source())
+                    .filter(source -> plan.seats().get(source).siteOrNone().equals(site))
+                    .ifPresent(chosen::add);
         }
         return chosen.stream()
                 .filter(other -> seat < 0 || !(plan.isParent(seat, other) || plan.isParent(other, seat)))

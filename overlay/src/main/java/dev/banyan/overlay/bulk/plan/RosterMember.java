@@ -14,8 +14,7 @@ import java.util.Optional;
  * @param access as the member has told it
  * @param holdsContent whether it has the content in its cache, and takes part only to serve its site
  */
-public record RosterMember(
-        Member member, Optional<NodeId> parent, AccessRate access, boolean holdsContent) {
+public record RosterMember(Member member, Optional<NodeId> parent, AccessRate access, boolean holdsContent) {
 
     /** A member that has told no rates. */
     public RosterMember(Member member, Optional<NodeId> parent) {
@@ -51,7 +50,6 @@ public record RosterMember(
     public RosterMember with(AccessRate told) {
         return new RosterMember(member, parent, told, holdsContent);
     }
-
 
     /** With what was known of it at the place in the group's tree that it had before. */
     public RosterMember movedFrom(RosterMember before) {

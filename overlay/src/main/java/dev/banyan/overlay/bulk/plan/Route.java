@@ -1,8 +1,8 @@
 package dev.banyan.overlay.bulk.plan;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -19,12 +19,19 @@ import java.util.stream.Stream;
  * @param children those of its children that matter to it: the ones that are also candidates or in other sites, and all at a source that only dials out
  * @param pullPeers present only in a route that the member has asked for
  */
-public record Route(NodeId node, boolean seated, boolean recipient, List<List<Peer>> candidates, List<Peer> children, Optional<List<Peer>> pullPeers) implements Routing {
+public record Route(
+        NodeId node,
+        boolean seated,
+        boolean recipient,
+        List<List<Peer>> candidates,
+        List<Peer> children,
+        Optional<List<Peer>> pullPeers)
+        implements Routing {
     /** A member that has lost them all asks the root for another route. */
     public static final int CANDIDATES_MAX = 3;
 
     public static final int CHILDREN_MAX = 64;
-public static final int PULL_PEERS_MAX = 32;
+    public static final int PULL_PEERS_MAX = 32;
 
     public Route {
         candidates = List.copyOf(candidates);
@@ -69,15 +76,24 @@ public static final int PULL_PEERS_MAX = 32;
                 children.add(new Peer(child.node(), child.dataAddress(), child.site()));
             }
         }
-        return new Route(node, seat.isPresent(), recipient, candidates, children, Optional.empty()); }
+        return new Route(node, seat.isPresent(), recipient, candidates, children, Optional.empty());
+    }
 
-/** Returns this route with its pull peers. */
-public Route withPullPeers(StripePlan plan, Site site, TransferHeader header) {
-return new Route(node, seated, recipient, candidates, children, Optional.of(plan.pullPeers().of(node, site, header)));
-}
+    /** Returns this route with its pull peers. */
+    public Route withPullPeers(StripePlan plan, Site site, TransferHeader header) {
+        return new Route(
+                node,
+                seated,
+                recipient,
+                candidates,
+                children,
+                Optional.of(plan.pullPeers().of(node, site, header)));
+    }
 
-@Override
-public Optional<List<Peer>> pullPeers(TransferHeader header) { return pullPeers; }
+    @Override
+    public Optional<List<Peer>> pullPeers(TransferHeader header) {
+        return pullPeers;
+    }
 
     @Override
     public List<Optional<NodeId>> upstreams(Set<NodeId> lost) {

@@ -30,9 +30,9 @@ public interface Routing {
     List<NodeId> childrenToDial(Set<NodeId> lost);
 
     /** The further members to dial while this member pulls; empty if it must ask the root for them. */
-Optional<List<Peer>> pullPeers(TransferHeader header);
+    Optional<List<Peer>> pullPeers(TransferHeader header);
 
-/** Empty if this part of the plan does not name the member. */
+    /** Empty if this part of the plan does not name the member. */
     Optional<Peer> peer(NodeId node);
 
     /** Returns the view of a member that has the whole plan. */
@@ -63,9 +63,11 @@ Optional<List<Peer>> pullPeers(TransferHeader header);
             }
 
             @Override
-public Optional<List<Peer>> pullPeers(TransferHeader header) { return Optional.of(plan.pullPeers().of(self, site, header)); }
+            public Optional<List<Peer>> pullPeers(TransferHeader header) {
+                return Optional.of(plan.pullPeers().of(self, site, header));
+            }
 
-@Override
+            @Override
             public Optional<Peer> peer(NodeId node) {
                 return plan.seatOf(node)
                         .map(plan.seats()::get)

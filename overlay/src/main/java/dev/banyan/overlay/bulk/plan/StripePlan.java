@@ -28,7 +28,7 @@ public final class StripePlan {
     /** Built when first needed, since most plans are followed without a loss. */
     private @Nullable Substitutes substitutes;
 
-private @Nullable PullPeers pullPeers;
+    private @Nullable PullPeers pullPeers;
 
     /**
      * @param version which plan is the newer one
@@ -63,7 +63,6 @@ private @Nullable PullPeers pullPeers;
     int stripeCount() {
         return seats.get(0).parents().size();
     }
-
 
     /** Orders plans: by the epoch, which each root takes above the last it knows of; between two roots by the root. */
     public record Version(long epoch, NodeId root) implements Comparable<Version> {
@@ -144,11 +143,13 @@ private @Nullable PullPeers pullPeers;
     }
 
     PullPeers pullPeers() {
-if (pullPeers == null) { pullPeers = new PullPeers(this); }
-return pullPeers;
-}
+        if (pullPeers == null) {
+            pullPeers = new PullPeers(this);
+        }
+        return pullPeers;
+    }
 
-Substitutes substitutes() {
+    Substitutes substitutes() {
         if (substitutes == null) {
             substitutes = new Substitutes(seats);
         }

@@ -55,7 +55,6 @@ public final class StripePlanner {
     /** And so many seconds of the whole transfer: some are lost until all the new links are made. */
     private static final double DEAL_ANEW_SECONDS = 10;
 
-
     private static final int DOUBLINGS_MAX = 5;
     /**
      * How many times more children members may have before all is planned from scratch, which takes everybody's upstreams away, and has the
@@ -92,7 +91,7 @@ public final class StripePlanner {
         this.header = header;
         this.weakMembers = new WeakMembers(header.source());
         this.outbound = new OutboundSeats(header.source());
-        
+
         this.stripes = header.stripes();
         this.relays = new StripeRelays(header.source(), stripes);
     }
@@ -118,12 +117,10 @@ public final class StripePlanner {
         return Math.max(1, (receivers - 1 + interiors - 1) / interiors);
     }
 
-
     /** Sets the sites that cannot reach all others. They relay to no other site. */
     public void spokes(Set<Site> sites) {
         spokes = new TreeSet<>(sites);
     }
-
 
     /**
      * How many times the least time between two plans must pass before one that is due. Rates that members tell of their first seconds
@@ -151,7 +148,7 @@ public final class StripePlanner {
                 || hasLostCrossing(planned, roster);
         onlyForRates = !spoilt;
         return spoilt || weakMembers.areOthers(outbound.others(roster));
-}
+    }
 
     /**
      * Whether a source that only dials out has lost one of its children. The orphans cannot dial the
@@ -187,7 +184,6 @@ public final class StripePlanner {
                                 && seat.node().isDialable()
                                 && !(roster.containsKey(parent.node()) && roster.containsKey(seat.node()))));
     }
-
 
     private static boolean isSpoilt(StripePlan planned, SortedMap<NodeId, RosterMember> roster) {
         List<StripePlan.Seat> seats = planned.seats();
@@ -244,14 +240,10 @@ public final class StripePlanner {
 
     private List<StripePlan.Seat> inOneSite(
             SortedMap<NodeId, RosterMember> roster, SortedMap<NodeId, RosterMember> others, Set<NodeId> weak) {
-        
-        List<StripePlan.Seat> seats =
-                others.size() == 1 ? relays.seats(others, List.of()) : inStripes(others, weak);
+
+        List<StripePlan.Seat> seats = others.size() == 1 ? relays.seats(others, List.of()) : inStripes(others, weak);
         return outbound.addTo(seats, roster, weak);
     }
-
-
-
 
     private List<StripePlan.Seat> inStripes(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak) {
         List<NodeId> willing = roster.values().stream()

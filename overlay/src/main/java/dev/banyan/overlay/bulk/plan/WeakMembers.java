@@ -45,8 +45,6 @@ final class WeakMembers {
         return !find(roster).equals(left);
     }
 
-
-
     /** Members are compared within their site: all of them are slow behind a slow link between sites, and one of them must relay. */
     private NavigableSet<NodeId> find(SortedMap<NodeId, RosterMember> roster) {
         if (roster.values().stream()

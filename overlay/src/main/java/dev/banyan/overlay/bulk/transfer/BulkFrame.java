@@ -12,12 +12,12 @@ public sealed interface BulkFrame {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
     <R> R accept(Visitor<R> visitor);
 
-/** Whether frames of this kind accompany every few chunks, so that the shell should pass them in a {@link TransferCore#batch}. */
-default boolean isFrequent() {
-return this instanceof Have || this instanceof HaveList || this instanceof Grant || this instanceof Pull;
-}
+    /** Whether frames of this kind accompany every few chunks, so that the shell should pass them in a {@link TransferCore#batch}. */
+    default boolean isFrequent() {
+        return this instanceof Have || this instanceof HaveList || this instanceof Grant || this instanceof Pull;
+    }
 
-/**
+    /**
      * All chunks the sender has verified and all digest pages it holds; the first frame of a link in both directions. Replaces
      * what was said before, so a later one may take chunks back. Both have the size of the file; of a stream, whose end not all know at the
      * same time, they go up to the last one that is there.
@@ -25,8 +25,10 @@ return this instanceof Have || this instanceof HaveList || this instanceof Grant
      * @param supportsPulls whether the sender understands {@link Status}, {@link Pull}, {@link Decline} and {@link HaveList}
      */
     record HaveMap(Bitmap chunks, Bitmap pages, boolean supportsPulls) implements BulkFrame {
-/** The have-map of a transfer without pulls. */
-public HaveMap(Bitmap chunks, Bitmap pages) { this(chunks, pages, false); }
+        /** The have-map of a transfer without pulls. */
+        public HaveMap(Bitmap chunks, Bitmap pages) {
+            this(chunks, pages, false);
+        }
 
         @Override
         public <R> R accept(Visitor<R> visitor) {
@@ -156,41 +158,59 @@ public HaveMap(Bitmap chunks, Bitmap pages) { this(chunks, pages, false); }
      * @param backlogged whether the sender receives new chunks from the source faster than it can forward them
      * @param lossy whether the receiver should dial {@link ParallelLinks}
      */
-record Status(StripeSet pulled, boolean serves, boolean lagging, boolean saturated, boolean backlogged, boolean lossy) implements BulkFrame {
-static final Status NONE = new Status(StripeSet.NONE, false, false, false, false, false);
+    record Status(
+            StripeSet pulled, boolean serves, boolean lagging, boolean saturated, boolean backlogged, boolean lossy)
+            implements BulkFrame {
+        static final Status NONE = new Status(StripeSet.NONE, false, false, false, false, false);
 
-/** The status of a link without pulls. */
-static Status quiet(boolean lossy) { return lossy ? new Status(StripeSet.NONE, false, false, false, false, true) : NONE; }
+        /** The status of a link without pulls. */
+        static Status quiet(boolean lossy) {
+            return lossy ? new Status(StripeSet.NONE, false, false, false, false, true) : NONE;
+        }
 
-@Override
-public <R> R accept(Visitor<R> visitor) { return visitor.status(this); }
-}
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.status(this);
+        }
+    }
 
-/** Requests chunks at low priority and outside the credit. The response to each is the chunk or a {@link Decline}. The indexes ascend. */
-record Pull(List<Integer> indexes) implements BulkFrame {
-public Pull { indexes = List.copyOf(indexes); }
+    /** Requests chunks at low priority and outside the credit. The response to each is the chunk or a {@link Decline}. The indexes ascend. */
+    record Pull(List<Integer> indexes) implements BulkFrame {
+        public Pull {
+            indexes = List.copyOf(indexes);
+        }
 
-@Override
-public <R> R accept(Visitor<R> visitor) { return visitor.pull(this); }
-}
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.pull(this);
+        }
+    }
 
-/** Refuses chunks of a {@link Pull}. The indexes ascend. */
-record Decline(List<Integer> indexes) implements BulkFrame {
-public Decline { indexes = List.copyOf(indexes); }
+    /** Refuses chunks of a {@link Pull}. The indexes ascend. */
+    record Decline(List<Integer> indexes) implements BulkFrame {
+        public Decline {
+            indexes = List.copyOf(indexes);
+        }
 
-@Override
-public <R> R accept(Visitor<R> visitor) { return visitor.decline(this); }
-}
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.decline(this);
+        }
+    }
 
-/** A {@link Have} for scattered chunks. The indexes ascend. */
-record HaveList(List<Integer> indexes) implements BulkFrame {
-public HaveList { indexes = List.copyOf(indexes); }
+    /** A {@link Have} for scattered chunks. The indexes ascend. */
+    record HaveList(List<Integer> indexes) implements BulkFrame {
+        public HaveList {
+            indexes = List.copyOf(indexes);
+        }
 
-@Override
-public <R> R accept(Visitor<R> visitor) { return visitor.haveList(this); }
-}
+        @Override
+        public <R> R accept(Visitor<R> visitor) {
+            return visitor.haveList(this);
+        }
+    }
 
-/** One method per kind. */
+    /** One method per kind. */
     interface Visitor<R> {
         R haveMap(HaveMap frame);
 
@@ -210,12 +230,12 @@ public <R> R accept(Visitor<R> visitor) { return visitor.haveList(this); }
 
         R pagesWanted(PagesWanted frame);
 
-R status(Status frame);
+        R status(Status frame);
 
-R pull(Pull frame);
+        R pull(Pull frame);
 
-R decline(Decline frame);
+        R decline(Decline frame);
 
-R haveList(HaveList frame);
+        R haveList(HaveList frame);
     }
 }

@@ -38,8 +38,8 @@ final class BulkFrameHandler {
                         + state.header.pageCount());
             }
             link.mapReceived = true;
-link.takesStatus = frame.supportsPulls() && state.header.isPlanned();
-link.sharesLoad = link.takesStatus && !link.remote;
+            link.takesStatus = frame.supportsPulls() && state.header.isPlanned();
+            link.sharesLoad = link.takesStatus && !link.remote;
             link.peerHas.clear();
             link.peerHas.or(existing(frame.chunks()));
             if (link.pureRelay) {
@@ -57,7 +57,7 @@ link.sharesLoad = link.takesStatus && !link.remote;
             BitSet toSend = (BitSet) state.chunks.verified().clone();
             toSend.andNot(link.peerHas);
             link.downstream.replace(toSend);
-state.fresh.mapReceived(link);
+            state.fresh.mapReceived(link);
             return Optional.empty();
         }
 
@@ -76,56 +76,63 @@ state.fresh.mapReceived(link);
             }
             int end = Math.min(frame.last() + 1, state.header.chunkCount());
             for (int index = frame.first(); index < end; index++) {
-                has(index); }
-return Optional.empty(); }
+                has(index);
+            }
+            return Optional.empty();
+        }
 
-@Override
-public Optional<String> haveList(BulkFrame.HaveList frame) {
-for (int index : frame.indexes()) {
-if (index < state.header.chunkCount()) { has(index); }
-}
-return Optional.empty();
-}
+        @Override
+        public Optional<String> haveList(BulkFrame.HaveList frame) {
+            for (int index : frame.indexes()) {
+                if (index < state.header.chunkCount()) {
+                    has(index);
+                }
+            }
+            return Optional.empty();
+        }
 
-private void has(int index) {
-link.peerHas.set(index);
-link.downstream.remove(index);
-if (!link.pureRelay) {
-link.peerPages.set(state.header.pageOf(index));
-state.fresh.heldBy(link, index, index + 1);
-}
-}
+        private void has(int index) {
+            link.peerHas.set(index);
+            link.downstream.remove(index);
+            if (!link.pureRelay) {
+                link.peerPages.set(state.header.pageOf(index));
+                state.fresh.heldBy(link, index, index + 1);
+            }
+        }
 
-@Override
-public Optional<String> status(BulkFrame.Status frame) {
-// The two ends can disagree on whether they are in the same site.
-link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
-return Optional.empty();
-}
+        @Override
+        public Optional<String> status(BulkFrame.Status frame) {
+            // The two ends can disagree on whether they are in the same site.
+            link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
+link.hasSeenPulls |= link.isPulling();
+link.hasServed |= link.status.serves();
+            return Optional.empty();
+        }
 
-@Override
-public Optional<String> pull(BulkFrame.Pull frame) {
-if (link.pullQueue.size() + frame.indexes().size() > 2 * PullWindow.SIZE_MAX) {
-return Optional.of("it has more than " + PullWindow.SIZE_MAX + " pulls outstanding");
-}
-frame.indexes().forEach(index -> link.pullQueue.putIfAbsent(index, state.nowNanos + SpareCapacity.QUEUE_NANOS));
-return Optional.empty();
-}
+        @Override
+        public Optional<String> pull(BulkFrame.Pull frame) {
+            if (link.pullQueue.size() + frame.indexes().size() > 2 * PullWindow.SIZE_MAX) {
+                return Optional.of("it has more than " + PullWindow.SIZE_MAX + " pulls outstanding");
+            }
+            frame.indexes()
+                    .forEach(index -> link.pullQueue.putIfAbsent(index, state.nowNanos + SpareCapacity.QUEUE_NANOS));
+            return Optional.empty();
+        }
 
-@Override
-public Optional<String> decline(BulkFrame.Decline frame) {
-for (int index : frame.indexes()) {
-if (link.pulls.declined(index, state.nowNanos)) {
-state.puller.declined(index);
-} else if (index < state.header.chunkCount() && state.header.chunkLength(index) <= link.creditBytes()) {
-// The peer had pushed the chunk before the pull reached it, so it has used credit after all.
-link.receivedBytes += state.header.chunkLength(index);
-} else {
-return Optional.of("it declined chunk " + index + ", which was not pulled");
-}
-}
-return Optional.empty();
-}
+        @Override
+        public Optional<String> decline(BulkFrame.Decline frame) {
+            for (int index : frame.indexes()) {
+                if (link.pulls.declined(index, state.nowNanos)) {
+                    state.puller.declined(index);
+                } else if (index < state.header.chunkCount() && state.header.chunkLength(index) <= link.creditBytes()) {
+                    // The peer had pushed the chunk before the pull reached it, so it has used credit after all.
+                    link.receivedBytes += state.header.chunkLength(index);
+                } else {
+                    return Optional.of("it declined chunk " + index + ", which was not pulled");
+                }
+            }
+            return Optional.empty();
+        }
 
         @Override
         public Optional<String> upstream(BulkFrame.Upstream frame) {

@@ -1,11 +1,11 @@
 package dev.banyan.overlay.bulk.transfer;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.BitSet;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** One bulk link: what its peer has, what it is to be sent, what it may send to this node. */
 final class BulkPeer {
@@ -15,29 +15,34 @@ final class BulkPeer {
     /** Whether the peer is in another site. */
     boolean remote;
 
-/** Whether the peer is the source of the transfer. */
-boolean toSource;
+    /** Whether the peer is the source of the transfer. */
+    boolean toSource;
 
     final Downstream downstream = new Downstream();
-final LinkLoad load = new LinkLoad();
+    final LinkLoad load = new LinkLoad();
 
-/** What this node pulls from the peer. */
-final PullWindow pulls = new PullWindow();
+    /** What this node pulls from the peer. */
+    final PullWindow pulls = new PullWindow();
 
-/** The chunks that the peer has pulled and that wait for their turn, with their deadlines, oldest first. */
-final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
+    /** The chunks that the peer has pulled and that wait for their turn, with their deadlines, oldest first. */
+    final Map<Integer, Long> pullQueue = new LinkedHashMap<>();
 
-/** Whether the transfer is planned, and the peer understands {@link BulkFrame.Status}. */
-boolean takesStatus;
+    /** Whether the transfer is planned, and the peer understands {@link BulkFrame.Status}. */
+    boolean takesStatus;
 
-/** Whether it is also in this site, so that the two may pull from each other. */
-boolean sharesLoad;
+    /** Whether it is also in this site, so that the two may pull from each other. */
+    boolean sharesLoad;
+
+    /** Whether either end has pulled, so that the peer has stated whether it serves; and whether it ever has. */
+boolean hasSeenPulls;
+
+boolean hasServed;
 
 /** Whether the peer is asked to dial {@link ParallelLinks}. */
-boolean lossy;
+    boolean lossy;
 
-BulkFrame.Status status = BulkFrame.Status.NONE;
-BulkFrame.Status toldStatus = BulkFrame.Status.NONE;
+    BulkFrame.Status status = BulkFrame.Status.NONE;
+    BulkFrame.Status toldStatus = BulkFrame.Status.NONE;
 
     /** What the peer need not be sent: what it has, was sent, or as a pure relay does not want. */
     final BitSet peerHas = new BitSet();
@@ -89,10 +94,10 @@ BulkFrame.Status toldStatus = BulkFrame.Status.NONE;
     /** The stripes of which the peer was told that it is the upstream. */
     StripeSet toldStripes = StripeSet.NONE;
 
-/** The stripes that the peer was last told to stop, and when. */
-StripeSet stoppedStripes = StripeSet.NONE;
+    /** The stripes that the peer was last told to stop, and when. */
+    StripeSet stoppedStripes = StripeSet.NONE;
 
-long stoppedNanos;
+    long stoppedNanos;
 
     BulkPeer(int number, NodeId peer, LinkRole role) {
         this.number = number;
@@ -124,12 +129,19 @@ long stoppedNanos;
     }
 
     /** Whether this node may pull from the peer now. */
-boolean serves() { return status.serves() && isUsable() && !pureRelay && badChunks == 0; }
+    boolean serves() {
+        return status.serves() && isUsable() && !pureRelay && badChunks == 0;
+    }
+
+    /** Whether the peer is known to relay nothing, so that it is only a last resort. */
+boolean isLeaf() { return hasSeenPulls && !hasServed && !toSource && !pureRelay; }
 
 /** Whether the peer pulls any stripe. */
-boolean isPulling() { return !status.pulled().isEmpty(); }
+    boolean isPulling() {
+        return !status.pulled().isEmpty();
+    }
 
-/** Whether the peer says that it has the chunk to give. */
+    /** Whether the peer says that it has the chunk to give. */
     boolean offers(int index) {
         return !pureRelay && peerHas.get(index);
     }

@@ -2,21 +2,31 @@ package dev.banyan.overlay.bulk.transfer;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
 /** The open links of one transfer, by number. Every input iterates over them several times, so they are also kept in a list. */
 final class BulkPeers {
     private final TreeMap<Integer, BulkPeer> byNumber = new TreeMap<>();
     private List<BulkPeer> all = new ArrayList<>();
 
     /** A snapshot in ascending order of the numbers; not to be changed. */
-    List<BulkPeer> values() { return all; }
+    List<BulkPeer> values() {
+        return all;
+    }
 
-    int size() { return all.size(); }
+    int size() {
+        return all.size();
+    }
 
-    @Nullable BulkPeer get(int number) { return byNumber.get(number); }
+    @Nullable
+    BulkPeer get(int number) {
+        return byNumber.get(number);
+    }
 
-    boolean containsKey(int number) { return byNumber.containsKey(number); }
+    boolean containsKey(int number) {
+        return byNumber.containsKey(number);
+    }
 
     /** Returns false if the number is in use. */
     boolean add(BulkPeer link) {

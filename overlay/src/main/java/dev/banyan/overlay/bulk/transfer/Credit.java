@@ -48,11 +48,15 @@ final class Credit {
 
     private void update(BulkPeer upstream) {
         StripeSet stripes = state.stripesFrom(upstream);
-        if (upstream.stopsDue > 0) { return; }
-if (stripes.isEmpty()) {
-if (state.isDealer(upstream)) { updateDealer(upstream); }
-return;
-}
+        if (upstream.stopsDue > 0) {
+            return;
+        }
+        if (stripes.isEmpty()) {
+            if (state.isDealer(upstream)) {
+                updateDealer(upstream);
+            }
+            return;
+        }
         long share =
                 (state.windowBytes() / 4 * 3 - state.chunks.unstoredBytes()) / state.stripeCount() * stripes.size();
         long credit = upstream.creditBytes();
@@ -75,13 +79,26 @@ return;
         }
     }
 
-    private void updateDealer(BulkPeer source) {
-long share = state.windowBytes() / 4;
-long extension = Math.min(share - source.creditBytes(), state.freeBytes());
-if (extension >= Math.max(state.header.chunkBytes(), share / 4)) { grant(source, extension); }
+    /** The part of the window that pulls may use: what is free, less what the upstreams and a dealing source are yet to be granted. */
+long pullableBytes() {
+long bytes = state.freeBytes();
+for (BulkPeer link : state.links.values()) {
+int stripes = state.stripesFrom(link).size();
+long share = stripes == 0 && state.isDealer(link) ? state.windowBytes() / 4 : state.windowBytes() / 4 * 3 / state.stripeCount() * stripes;
+bytes -= Math.max(0, share - link.creditBytes());
+}
+return bytes;
 }
 
-/** Returns the part of an extension that the allowance covers. Credit comes in whole chunks, but costs only the bytes that are lacking. */
+private void updateDealer(BulkPeer source) {
+        long share = state.windowBytes() / 4;
+        long extension = Math.min(share - source.creditBytes(), state.freeBytes());
+        if (extension >= Math.max(state.header.chunkBytes(), share / 4)) {
+            grant(source, extension);
+        }
+    }
+
+    /** Returns the part of an extension that the allowance covers. Credit comes in whole chunks, but costs only the bytes that are lacking. */
     private long pay(BulkPeer upstream, StripeSet stripes, long extension) {
         long chunk = state.header.chunkBytes();
         long credit = upstream.creditBytes();

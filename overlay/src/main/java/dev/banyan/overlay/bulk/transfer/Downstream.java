@@ -1,8 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
-import java.util.TreeMap;
 import java.util.BitSet;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,9 +16,9 @@ final class Downstream {
     private final BitSet toPush = new BitSet();
 
     private final BitSet asked = new BitSet();
-    
-/** The chunks that the link has yet to send, with the credit that each has cost. */
-private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
+
+    /** The chunks that the link has yet to send, with the credit that each has cost. */
+    private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
 
     private final BitSet sent = new BitSet();
     /** All chunks of the stripes that are pushed; null until somebody asks. */
@@ -169,18 +168,22 @@ private final TreeMap<Integer, Integer> unsent = new TreeMap<>();
     }
 
     /** @param creditBytes what the chunk costs; 0 if it was pulled */
-void sending(int index, int creditBytes) {
-remove(index);
-unsent.put(index, creditBytes);
-sent.set(index);
-sentBytes += creditBytes;
-}
+    void sending(int index, int creditBytes) {
+        remove(index);
+        unsent.put(index, creditBytes);
+        sent.set(index);
+        sentBytes += creditBytes;
+    }
 
-/** The index after the highest chunk that was sent. */
-int sentEnd() { return sent.length(); }
+    /** The index after the highest chunk that was sent. */
+    int sentEnd() {
+        return sent.length();
+    }
 
-/** Whether the chunk is being sent in response to a pull. */
-boolean isSendingPulled(int index) { return unsent.getOrDefault(index, -1) == 0; }
+    /** Whether the chunk is being sent in response to a pull. */
+    boolean isSendingPulled(int index) {
+        return unsent.getOrDefault(index, -1) == 0;
+    }
 
     /** Adds to {@code chunks} what waits to be sent to the peer. */
     void addUnsentTo(BitSet chunks) {
@@ -204,9 +207,12 @@ boolean isSendingPulled(int index) { return unsent.getOrDefault(index, -1) == 0;
 
     /** The chunk given to {@link #sending} was not sent after all. */
     boolean notSent(int index) {
-Integer creditBytes = unsent.remove(index);
-if (creditBytes != null) { sent.clear(index); sentBytes -= creditBytes; }
-return creditBytes != null;
+        Integer creditBytes = unsent.remove(index);
+        if (creditBytes != null) {
+            sent.clear(index);
+            sentBytes -= creditBytes;
+        }
+        return creditBytes != null;
     }
 
     long grantBytes() {

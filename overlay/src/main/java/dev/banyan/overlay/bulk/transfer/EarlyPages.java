@@ -39,9 +39,11 @@ final class EarlyPages {
     }
 
     /** Whether somebody waits for pages that this node lacks. */
-boolean isWaiting() { return state.pages.nextClearBit(0) < end(); }
+    boolean isWaiting() {
+        return state.pages.nextClearBit(0) < end();
+    }
 
-void update() {
+    void update() {
         int end = end();
         if (end == 0) {
             return;

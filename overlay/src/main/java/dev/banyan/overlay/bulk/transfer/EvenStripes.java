@@ -48,12 +48,15 @@ final class EvenStripes {
     }
 
     /** Whether another stripe of the source is as far ahead of this link as it may be, or has been sent completely. */
-static boolean trails(TransferState state, BulkPeer link) {
-int limit = link.downstream.firstToPush() + chunks(state, AHEAD_LINKS, link) - 2 * link.downstream.stripes().count();
-return !takesAll(link) && state.links.values().stream().anyMatch(other -> !other.remote && other.downstream.sentEnd() > limit);
-}
+    static boolean trails(TransferState state, BulkPeer link) {
+        int limit = link.downstream.firstToPush()
+                + chunks(state, AHEAD_LINKS, link)
+                - 2 * link.downstream.stripes().count();
+        return !takesAll(link)
+                && state.links.values().stream().anyMatch(other -> !other.remote && other.downstream.sentEnd() > limit);
+    }
 
-/** Who gets the whole file from here is no stripe, and gates nobody. */
+    /** Who gets the whole file from here is no stripe, and gates nobody. */
     private static boolean takesAll(BulkPeer link) {
         return link.downstream.pushesAll();
     }

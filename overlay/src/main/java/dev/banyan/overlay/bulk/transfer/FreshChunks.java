@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
 import java.util.BitSet;
+
 /**
  * The chunks that no other relay of this site has yet: at the source those that it has not sent, and at its neighbours those that they have not
  * forwarded.
@@ -9,7 +10,9 @@ import java.util.BitSet;
  * Chou and Zhang 2005). It serves further copies only when no fresh chunk is left.
  */
 final class FreshChunks {
-    private final TransferState state;
+    private static final int PUSHED_SOON_CHUNKS = 16;
+
+private final TransferState state;
     private final BitSet fresh = new BitSet();
     private boolean dealing;
     private boolean hasCompleteCopy;
@@ -89,12 +92,17 @@ final class FreshChunks {
 
     /** Whether the source deals to this peer. */
     boolean dealsTo(BulkPeer link) {
-        return dealing && link.isPulling() && link.serves()
-                && (!link.status.backlogged() || isWithinCap(surplusBytes * (state.links.size() - 1)) || isOnlyRelay(link)); }
+        return dealing
+                && link.isPulling()
+                && link.serves()
+                && (!link.status.backlogged()
+                        || isWithinCap(surplusBytes * (state.links.size() - 1))
+                        || isOnlyRelay(link));
+    }
 
-private boolean isOnlyRelay(BulkPeer link) {
-return state.links.values().stream().noneMatch(other -> other.serves() && !other.peer.equals(link.peer));
-}
+    private boolean isOnlyRelay(BulkPeer link) {
+        return state.links.values().stream().noneMatch(other -> other.serves() && !other.peer.equals(link.peer));
+    }
 
     /** Returns the lowest fresh chunk that can be dealt to the peer, or -1. */
     int next(BulkPeer link) {
@@ -106,9 +114,12 @@ return state.links.values().stream().noneMatch(other -> other.serves() && !other
         return -1;
     }
 
-    private boolean isPushed(int index) {
-        for (BulkPeer link : state.links.values()) {
-            if (!link.remote && link.isUsable() && link.downstream.pushes(index)) {
+    /** Whether a relay that still follows the plan is about to be sent the chunk. */
+private boolean isPushed(int index) {
+for (BulkPeer link : state.links.values()) {
+Downstream pushed = link.downstream;
+if (pushed.pushes(index) && isRelay(link) && link.isUsable() && pushed.maySend(state.header.chunkLength(index))
+&& index - pushed.firstToPush() < PUSHED_SOON_CHUNKS * pushed.stripes().count()) {
                 return true;
             }
         }

@@ -40,11 +40,12 @@ final class HoldBack {
     }
 
     /** Whether any chunk that this node lacks may be here. */
-boolean isActive() {
-mayHave.andNot(state.chunks.verified());
-return !mayHave.isEmpty(); }
+    boolean isActive() {
+        mayHave.andNot(state.chunks.verified());
+        return !mayHave.isEmpty();
+    }
 
-/** Whether the chunk may be here, so that nobody is to be asked for it yet. */
+    /** Whether the chunk may be here, so that nobody is to be asked for it yet. */
     boolean holds(int index) {
         return mayHave.get(index);
     }

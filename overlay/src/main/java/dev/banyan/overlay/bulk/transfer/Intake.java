@@ -65,7 +65,7 @@ final class Intake {
             return drop(handle, TransferEffect.DropReason.PROTOCOL_ERROR);
         }
         link.receivedBytes += link.pulls.delivered(index, state.nowNanos) ? 0 : bytes;
-state.inbound.refund(link, bytes - wireBytes);
+        state.inbound.refund(link, bytes - wireBytes);
         came(link, state.stripeOf(index));
         link.peerHas.set(index);
         link.news.clear(index);
@@ -82,7 +82,7 @@ state.inbound.refund(link, bytes - wireBytes);
         }
         state.refetch.remove(index);
         repairs.came(index, number);
-state.puller.received(index);
+        state.puller.received(index);
         state.chunks.received(index, number);
         state.emit(new TransferEffect.Verify(index, handle, !state.pureRelay));
         return true;

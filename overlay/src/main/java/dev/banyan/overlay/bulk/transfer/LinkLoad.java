@@ -2,7 +2,6 @@ package dev.banyan.overlay.bulk.transfer;
 
 /** How quickly one link takes the chunks that this node hands to it. Only recent behaviour counts; nothing outlives the link. */
 final class LinkLoad {
-    
 
     /** A link that takes this many times longer for a chunk than another is limited by its own path, not by their common uplink. */
     private static final int MUCH_SLOWER = 3;
@@ -53,7 +52,8 @@ final class LinkLoad {
      * Whether this link should pause for the other one, which is busy. The pause is a multiple of the time that its own chunks take, so it vanishes
      * if the uplink has room for both.
      */
-boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
-return nowNanos - sinceNanos < weight * chunkNanos && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
+    boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
+        return nowNanos - sinceNanos < weight * chunkNanos
+                && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
     }
 }

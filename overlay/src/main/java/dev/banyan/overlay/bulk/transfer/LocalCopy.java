@@ -1,7 +1,6 @@
 package dev.banyan.overlay.bulk.transfer;
 
 import java.util.BitSet;
-import java.util.List;
 
 /** The state of this node's copy, from recovery through storing chunks until it is committed, lost or cancelled. */
 final class LocalCopy {
@@ -102,7 +101,7 @@ final class LocalCopy {
             pusher.verified(index, NO_LINK);
         });
         state.puller.reconsider();
-ProgressNotifier.flushToUpstreams(state);
+        ProgressNotifier.flushToUpstreams(state);
     }
 
     // ---- what comes

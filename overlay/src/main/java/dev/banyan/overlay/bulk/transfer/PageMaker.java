@@ -33,7 +33,7 @@ final class PageMaker {
     private boolean isDue() {
         return next < state.pagesAhead()
                 || next < early.end()
-|| (state.fresh.isDealing() && state.fresh.count() < state.pagesAhead() * state.header.chunksPerPage())
+                || (state.fresh.isDealing() && state.fresh.count() < state.pagesAhead() * state.header.chunksPerPage())
                 || state.links.values().stream().anyMatch(this::waits);
     }
 

@@ -1,12 +1,13 @@
 package dev.banyan.overlay.bulk.transfer;
 
-import java.util.Collections;
-import java.util.Optional;
-import java.util.TreeSet;
-import java.util.List;
-import org.jspecify.annotations.Nullable;
-import java.util.Set;
 import dev.banyan.tree.protocol.NodeId;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
 /**
  * Spreads a stripe over several connections where packet loss keeps one from filling the path. The sender detects that. The receiver dials the
  * further links and subdivides its stripes, which it may do on its own because each {@link BulkFrame.Upstream} states the stripe count.
@@ -52,8 +53,12 @@ public final class ParallelLinks {
     boolean update() {
         boolean wasEmpty = senders.isEmpty();
         for (BulkPeer link : state.links.values()) {
-            boolean isNew = link.status.lossy() && senders.size() < PEERS_MAX && plan.size() <= STRIPES_MAX
-                    && link.peer.isDialable() && plan.contains(Optional.of(link.peer)) && senders.add(link.peer);
+            boolean isNew = link.status.lossy()
+                    && senders.size() < PEERS_MAX
+                    && plan.size() <= STRIPES_MAX
+                    && link.peer.isDialable()
+                    && plan.contains(Optional.of(link.peer))
+                    && senders.add(link.peer);
             if (isNew && usableLinks(link.peer).size() == 1) {
                 state.emit(new TransferEffect.ParallelLinksWanted(link.peer));
             }
@@ -69,6 +74,8 @@ public final class ParallelLinks {
     }
 
     private List<BulkPeer> usableLinks(NodeId peer) {
-        return state.links.values().stream().filter(link -> link.isUsable() && link.peer.equals(peer)).toList();
+        return state.links.values().stream()
+                .filter(link -> link.isUsable() && link.peer.equals(peer))
+                .toList();
     }
 }

@@ -1,8 +1,8 @@
 package dev.banyan.overlay.bulk.transfer;
 
-import java.util.List;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.BitSet;
+import java.util.List;
 
 /**
  * Reports verified chunks to neighbours and progress to the shell, both batched for {@code have-interval}. A peer gets no reports for
@@ -12,16 +12,16 @@ final class ProgressNotifier {
     /** Ranges told to one peer at a time; the rest waits for the next interval. */
     private static final int RANGES_MAX = 64;
 
-/** Pulled chunks are scattered, so up to this many are listed in one frame. */
-private static final int LISTED_MAX = 1024;
+    /** Pulled chunks are scattered, so up to this many are listed in one frame. */
+    private static final int LISTED_MAX = 1024;
 
-/** Reports that only inform a peer's choice of rare chunks are sent in one of this many intervals. */
-private static final int LAZY_INTERVALS = 8;
+    /** Reports that only inform a peer's choice of rare chunks are sent in one of this many intervals. */
+    private static final int LAZY_INTERVALS = 8;
 
     private final TransferState state;
     private long lastFlushNanos;
     private int flushCount;
-private long toldBytes;
+    private long toldBytes;
     private boolean begun;
 
     ProgressNotifier(TransferState state) {
@@ -38,9 +38,10 @@ private long toldBytes;
             return;
         }
         lastFlushNanos = state.nowNanos;
-flushCount++;
-for (BulkPeer link : state.links.values()) {
-            if (isDue(link) && (flushCount % LAZY_INTERVALS == 0 || isUrgent(link))) { flush(state, link);
+        flushCount++;
+        for (BulkPeer link : state.links.values()) {
+            if (isDue(link) && (flushCount % LAZY_INTERVALS == 0 || isUrgent(link))) {
+                flush(state, link);
             }
         }
         if (progressIsDue()) {
@@ -78,13 +79,17 @@ for (BulkPeer link : state.links.values()) {
     /** Tells one peer now. @return whether that was all */
     static boolean flush(TransferState state, BulkPeer link) {
         BitSet due = due(state, link);
-if (link.sharesLoad && (link.isPulling() || !state.puller.stripes().isEmpty()) && !state.pureRelay && !due.isEmpty() && due.cardinality() <= LISTED_MAX) {
-List<Integer> indexes = due.stream().boxed().toList();
-state.send(link, new BulkFrame.HaveList(indexes));
-indexes.forEach(link.news::clear);
-return true;
-}
-int first = due.nextSetBit(0);
+        if (link.sharesLoad
+                && (link.isPulling() || !state.puller.stripes().isEmpty())
+                && !state.pureRelay
+                && !due.isEmpty()
+                && due.cardinality() <= LISTED_MAX) {
+            List<Integer> indexes = due.stream().boxed().toList();
+            state.send(link, new BulkFrame.HaveList(indexes));
+            indexes.forEach(link.news::clear);
+            return true;
+        }
+        int first = due.nextSetBit(0);
         for (int ranges = 0; first >= 0 && ranges < RANGES_MAX; ranges++) {
             int end = endOfRange(state, link, first);
             state.send(link, new BulkFrame.Have(first, end - 1));
@@ -99,7 +104,8 @@ int first = due.nextSetBit(0);
      * through them one by one.
      */
     private static BitSet due(TransferState state, BulkPeer link) {
-        if (link.news.isEmpty() || !link.downstream.isOn()) {
+        // A peer that is about to pull must know what it can pull.
+if (link.news.isEmpty() || !link.downstream.isOn() || link.toldStatus.lagging()) {
             return link.news;
         }
         BitSet due = new BitSet();
@@ -122,13 +128,15 @@ int first = due.nextSetBit(0);
     }
 
     private boolean isUrgent(BulkPeer link) {
-if (!link.isPulling() || state.isUpstream(link)) { return true; }
-BitSet useful = (BitSet) link.news.clone();
-useful.andNot(link.peerHas);
-return !useful.isEmpty();
-}
+        if (!link.isPulling() || state.isUpstream(link)) {
+            return true;
+        }
+        BitSet useful = (BitSet) link.news.clone();
+        useful.andNot(link.peerHas);
+        return !useful.isEmpty();
+    }
 
-private boolean isDue(BulkPeer link) {
+    private boolean isDue(BulkPeer link) {
         return !link.news.isEmpty() && !due(state, link).isEmpty();
     }
 }

@@ -2,12 +2,15 @@ package dev.banyan.overlay.bulk.transfer;
 
 import java.util.LinkedHashMap;
 import java.util.Map;
+
 /** The pulls that are outstanding on one link. Their number grows while the peer delivers, and shrinks when it declines. */
 final class PullWindow {
     /** The most outstanding pulls of a link. A peer that sends more violates the protocol. */
     static final int SIZE_MAX = 256;
 
-    /** The window does not grow for this long after a decline. */
+    private static final int SIZE_FIRST = 2;
+
+/** The window does not grow for this long after a decline. */
     private static final long HOLD_NANOS = 1_000_000_000;
 
     /** When each chunk was pulled, oldest first. */
@@ -16,21 +19,23 @@ final class PullWindow {
     /** The moving average of the time from a pull to its chunk. */
     long latencyNanos;
 
-    private int size = 2;
+    private int size = SIZE_FIRST;
+private int pushedCount;
+private long pushedUntilNanos = Long.MIN_VALUE;
     private long growsNanos = Long.MIN_VALUE;
 
     int room() {
         return size - outstanding.size();
     }
 
-    int size() {
-        return size;
-    }
+    /** When the oldest outstanding chunk was pulled; {@link Long#MAX_VALUE} if there is none. */
+long oldestNanos() { return outstanding.isEmpty() ? Long.MAX_VALUE : outstanding.values().iterator().next(); }
 
     /** Records a chunk, and returns whether it was pulled. */
     boolean delivered(int index, long nowNanos) {
         Long sinceNanos = outstanding.isEmpty() ? null : outstanding.remove(index);
         if (sinceNanos == null) {
+pushed(nowNanos);
             return false;
         }
         latencyNanos += (nowNanos - sinceNanos - latencyNanos) / (latencyNanos == 0 ? 1 : 4);
@@ -40,10 +45,24 @@ final class PullWindow {
         return true;
     }
 
-    /** Records a decline, and returns whether the chunk was outstanding. */
+    /** The first window covers what the link has pushed in one queueing time, so that a long path does not start slowly again. */
+private void pushed(long nowNanos) {
+if (latencyNanos == 0 && outstanding.isEmpty()) {
+if (nowNanos >= pushedUntilNanos) {
+size = Math.max(SIZE_FIRST, pushedCount);
+pushedCount = 0;
+pushedUntilNanos = nowNanos + SpareCapacity.QUEUE_NANOS;
+}
+pushedCount = Math.min(SIZE_MAX, pushedCount + 1);
+size = Math.max(size, pushedCount);
+}
+}
+
+/** Records a decline, and returns whether the chunk was outstanding. */
     boolean declined(int index, long nowNanos) {
-        size = Math.max(1, size - 1);
-        growsNanos = nowNanos + HOLD_NANOS;
-        return outstanding.remove(index) != null;
+        if (outstanding.remove(index) == null) { return false; }
+size = Math.max(1, size - 1);
+growsNanos = nowNanos + HOLD_NANOS;
+return true;
     }
 }

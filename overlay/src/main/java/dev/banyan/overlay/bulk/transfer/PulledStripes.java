@@ -1,9 +1,11 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import java.util.BitSet;
 import dev.banyan.tree.backoff.Backoff;
-import java.time.Duration;
-import dev.banyan.tree.protocol.TreeProtocol;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeProtocol;
+import java.time.Duration;
+
 /**
  * Decides which stripes this node pulls instead of having them pushed. A stripe is pulled once its upstream reports that it lags, or pulls it too. If
  * the pulls stall, all stripes return to {@link UpstreamChoice}, which can also use the source, other sites and relays without a copy.
@@ -16,14 +18,14 @@ final class PulledStripes {
     private static final long OUTSTANDING_STALL_NANOS = 30_000_000_000L;
 
     /** How long the stripes are pushed after each stall. */
-private static final Backoff PAUSE = Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(5));
+    private static final Backoff PAUSE = Backoff.of(Duration.ofSeconds(10), Duration.ofMinutes(5));
 
     private final TransferState state;
     private StripeSet stripes = StripeSet.NONE;
     private long progressNanos;
     private long resumesNanos = Long.MIN_VALUE;
     private long pauseNanos;
-private boolean hasPulled;
+    private boolean hasPulled;
 
     PulledStripes(TransferState state) {
         this.state = state;
@@ -41,6 +43,7 @@ private boolean hasPulled;
     void received(int index) {
         if (stripes.has(index)) {
             progressNanos = state.nowNanos;
+pauseNanos = state.nowNanos - pauseNanos > resumesNanos ? 0 : pauseNanos;
         }
     }
 
@@ -51,8 +54,7 @@ private boolean hasPulled;
      */
     boolean update(boolean needsPush) {
         if (state.nowNanos >= nextWakeNanos()) {
-            pauseNanos = PAUSE.nextNanos(pauseNanos);
-resumesNanos = state.nowNanos + pauseNanos;
+            stalled();
         }
         boolean may = !state.isSource && !state.pureRelay && !needsPush && state.nowNanos >= resumesNanos;
         long chosen = may && (!stripes.isEmpty() || hasStatus()) ? choose() : 0;
@@ -68,7 +70,21 @@ resumesNanos = state.nowNanos + pauseNanos;
         return true;
     }
 
-    private boolean hasStatus() {
+    private void stalled() {
+BitSet lacking = state.ofStripes(state.chunks.lacking(), stripes);
+boolean exists = state.header.kind().isCompleteAtStart();
+for (BulkPeer link : state.links.values()) {
+exists |= link.offersOf(lacking) > 0;
+if (link.pulls.oldestNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
+state.close(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
+}
+}
+// A source that waits for its input is no reason for a longer pause.
+pauseNanos = PAUSE.nextNanos(exists ? pauseNanos : 0);
+resumesNanos = state.nowNanos + pauseNanos;
+}
+
+private boolean hasStatus() {
         for (BulkPeer link : state.links.values()) {
             if (link.status.lagging() || link.isPulling()) {
                 return true;
@@ -87,8 +103,11 @@ resumesNanos = state.nowNanos + pauseNanos;
         }
         for (int stripe = 0; stripe < state.plannedParents.size(); stripe++) {
             BulkPeer upstream = state.upstreams[stripe];
-            boolean wanted = stripes.has(stripe) || sourceDeals
-                    || (upstream != null && (upstream.status.lagging() || upstream.status.pulled().has(stripe)));
+            boolean wanted = stripes.has(stripe)
+                    || sourceDeals
+                    || (upstream != null
+                            && (upstream.status.lagging()
+                                    || upstream.status.pulled().has(stripe)));
             if (wanted && hasPeers && !needsParent(stripe, sourceDeals)) {
                 chosen |= 1L << stripe;
             }
@@ -100,7 +119,8 @@ resumesNanos = state.nowNanos + pauseNanos;
     private boolean needsParent(int stripe, boolean sourceDeals) {
         NodeId parent = state.plannedParents.get(stripe).orElse(null);
         for (BulkPeer link : state.links.values()) {
-            boolean onlyPushes = !link.sharesLoad || link.pureRelay || (link.toSource && !(sourceDeals && state.relays));
+            boolean onlyPushes =
+                    !link.sharesLoad || link.pureRelay || (link.toSource && !(sourceDeals && state.relays));
             if (onlyPushes && link.mapReceived && link.peer.equals(parent)) {
                 return true;
             }

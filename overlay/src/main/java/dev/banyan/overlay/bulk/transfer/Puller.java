@@ -1,13 +1,14 @@
 package dev.banyan.overlay.bulk.transfer;
 
-import java.util.Arrays;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Map;
-import java.util.Comparator;
-import java.util.BitSet;
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+
 /**
  * Obtains the chunks of the {@link PulledStripes} from all neighbours that have them, rarest first. Each chunk is pulled from one peer at a time, except
  * at the very end. The source is used only if the other holders cannot keep up.
@@ -19,12 +20,15 @@ final class Puller {
     /** A pull that is neither delivered nor declined after this time is late. */
     private static final long LATE_NANOS = SpareCapacity.QUEUE_NANOS + SendLoad.PERIOD_NANOS;
 
-    /** The longest wait for the chunks that a stopped upstream still has in flight. */
-private static final long DRAIN_NANOS = 1_000_000_000;
+    /** Before the end of the transfer, a pull is repeated only if it is this many times later. */
+private static final int STUCK_FACTOR = 16;
+
+/** The longest wait for the chunks that a stopped upstream still has in flight. */
+    private static final long DRAIN_NANOS = 1_000_000_000;
 
     private final TransferState state;
     private final PulledStripes stripes;
-private final SourceDemand source;
+    private final SourceDemand source;
 
     /** The lacking chunks of the pulled stripes that are not expected from any peer. */
     private BitSet wanted = new BitSet();
@@ -33,12 +37,11 @@ private final SourceDemand source;
     private final BitSet repeated = new BitSet();
 
     private long periodEndsNanos;
-    
 
     Puller(TransferState state) {
         this.state = state;
         this.stripes = new PulledStripes(state);
-this.source = new SourceDemand(state);
+        this.source = new SourceDemand(state);
     }
 
     StripeSet stripes() {
@@ -46,9 +49,11 @@ this.source = new SourceDemand(state);
     }
 
     /** See {@link PulledStripes#progressNanos}. */
-long progressNanos() { return stripes.progressNanos(); }
+    long progressNanos() {
+        return stripes.progressNanos();
+    }
 
-/** See {@link PulledStripes#update}. */
+    /** See {@link PulledStripes#update}. */
     void chooseStripes(boolean needsPush) {
         if (stripes.update(needsPush)) {
             reconsider();
@@ -82,27 +87,37 @@ long progressNanos() { return stripes.progressNanos(); }
         }
     }
 
-    void update() {
+    void update(Credit credit) {
         if (!isActive()) {
             return;
         }
-        if (state.nowNanos >= periodEndsNanos) { periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
-source.endPeriod(); }
+        boolean isNewPeriod = state.nowNanos >= periodEndsNanos;
+if (isNewPeriod) {
+            periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
+            source.endPeriod();
+        }
         boolean isEnd = state.chunks.lackingCount() <= CANDIDATES || wanted.isEmpty();
         List<BulkPeer> holders = new ArrayList<>(0);
         for (BulkPeer link : state.links.values()) {
-            if (link.serves() && link.pulls.room() > 0 && (isEnd || link.peerHas.intersects(wanted))) {
+            if (link.serves() && link.pulls.room() > 0 && (isEnd || isNewPeriod || link.peerHas.intersects(wanted))) {
                 holders.add(link);
             }
         }
-        holders.sort(Comparator.comparing((BulkPeer link) -> link.toSource).thenComparingLong(link -> link.pulls.latencyNanos));
-        for (BulkPeer link : holders) {
-            int room = (int) Math.min(link.pulls.room(), state.freeBytes() / state.header.chunkBytes());
-            BitSet offered = link.toSource ? source.select(link, settled()) : link.offered(settled());
-// A chunk is wanted again if it was pulled elsewhere, and declined, while this link was silent.
-link.pulls.outstanding.keySet().forEach(offered::clear);
-List<Integer> indexes = rarest(offered, room);
-            pull(link, indexes.isEmpty() && isEnd && room > 0 ? late(link) : indexes);
+        holders.sort(Comparator.comparing((BulkPeer link) -> link.toSource)
+                .thenComparingLong(link -> link.pulls.latencyNanos));
+        long freeCount = holders.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
+// No single peer can tie up the window.
+long linkCountMax = state.windowBytes() / 2 / state.header.chunkBytes();
+for (BulkPeer link : holders) {
+int room = (int) Math.min(Math.min(link.pulls.room(), linkCountMax - link.pulls.outstanding.size()), freeCount);
+if (room <= 0) { continue; }
+            BitSet offered = link.toSource ? source.select(link, settled(link)) : link.offered(settled(link));
+            // A chunk is wanted again if it was pulled elsewhere, and declined, while this link was silent.
+            link.pulls.outstanding.keySet().forEach(offered::clear);
+            List<Integer> indexes = rarest(offered, room);
+            indexes = indexes.isEmpty() ? late(link, isEnd ? 1 : STUCK_FACTOR) : indexes;
+freeCount -= indexes.size();
+pull(link, indexes);
         }
     }
 
@@ -110,26 +125,29 @@ List<Integer> indexes = rarest(offered, room);
         return !stripes().isEmpty() && state.chunks.lacksAny();
     }
 
-    /** The wanted chunks, without the stripes of which pushed chunks may still arrive. */
-private BitSet settled() {
-BitSet chunks = wanted;
-for (BulkPeer link : state.links.values()) {
-if ((link.stopsDue > 0 || link.receivedBytes < link.settledBytes) && state.nowNanos - link.stoppedNanos < DRAIN_NANOS) {
-chunks = (BitSet) chunks.clone();
-chunks.andNot(state.ofStripes(chunks, link.stoppedStripes));
-}
-}
-return chunks;
-}
+    /** The wanted chunks, without the stripes of which pushed chunks may still arrive from another peer. */
+private BitSet settled(BulkPeer holder) {
+        BitSet chunks = wanted;
+        for (BulkPeer link : state.links.values()) {
+            if (link != holder && (link.stopsDue > 0 || link.receivedBytes < link.settledBytes)
+                    && state.nowNanos - link.stoppedNanos < DRAIN_NANOS) {
+                chunks = (BitSet) chunks.clone();
+                chunks.andNot(state.ofStripes(chunks, link.stoppedStripes));
+            }
+        }
+        return chunks;
+    }
 
-/** Members break ties differently, so that they have something to exchange. */
+    /** Members break ties differently, so that they have something to exchange. */
     private List<Integer> rarest(BitSet offered, int count) {
         if (count <= 0 || offered.isEmpty()) {
             return List.of();
         }
         int[] candidates = new int[CANDIDATES + count];
         int found = 0;
-        for (int index = offered.nextSetBit(0); index >= 0 && found < candidates.length; index = offered.nextSetBit(index + 1)) {
+        for (int index = offered.nextSetBit(0);
+                index >= 0 && found < candidates.length;
+                index = offered.nextSetBit(index + 1)) {
             candidates[found++] = index;
         }
         // From the highest bits: the number of holders, a hash, and the index.
@@ -155,15 +173,19 @@ return chunks;
     }
 
     /** Returns one chunk that an idle peer could deliver much sooner than the peer from which it was pulled, or none. */
-    private List<Integer> late(BulkPeer idle) {
+    private List<Integer> late(BulkPeer idle, int factor) {
         if (!idle.pulls.outstanding.isEmpty() || (idle.toSource && !source.isBehind())) {
             return List.of();
         }
-        long beforeNanos = state.nowNanos - Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);
+        long beforeNanos = state.nowNanos - factor * Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);
         for (BulkPeer link : state.links.values()) {
-            for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
+            if (link.pulls.oldestNanos() > beforeNanos) { continue; }
+for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
                 int index = pull.getKey();
-                if (pull.getValue() <= beforeNanos && !repeated.get(index) && state.chunks.lacks(index) && idle.offers(index)) {
+                if (pull.getValue() <= beforeNanos
+                        && !repeated.get(index)
+                        && state.chunks.lacks(index)
+                        && idle.offers(index)) {
                     repeated.set(index);
                     return List.of(index);
                 }

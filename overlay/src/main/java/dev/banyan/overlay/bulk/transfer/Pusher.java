@@ -50,8 +50,10 @@ final class Pusher {
      * @param from the link it came over, which knows; a number of no link if it was not received
      */
     void verified(int index, int from) {
-BulkPeer sender = state.links.get(from);
-if (state.isSource || (sender != null && sender.toSource)) { state.fresh.add(index); }
+        BulkPeer sender = state.links.get(from);
+        if (state.isSource || (sender != null && sender.toSource)) {
+            state.fresh.add(index);
+        }
         for (BulkPeer link : state.links.values()) {
             if (link.mapReceived && !link.peerHas.get(index)) {
                 link.downstream.add(index);

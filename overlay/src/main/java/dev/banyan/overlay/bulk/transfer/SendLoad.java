@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
 import dev.banyan.tree.protocol.TreeProtocol;
+
 /**
  * Observes the back-pressure on this node's links, and reports it to the peers as a {@link BulkFrame.Status}. While all links keep up with the
  * plan, it sends nothing.
@@ -19,7 +20,10 @@ final class SendLoad {
     /** The same if a CPU or a disk limits it. Such delays mostly pass, and pulls would add to the load. */
     private static final int BUSY_LAG_PERIODS = 20;
 
-    /** A link that has not finished a chunk for this long may be stuck, and no longer keeps others from starting one. */
+    /** One more link may be busy for each such unit, or smaller chunk, that leaves per period. That is 1 Mbit/s. */
+private static final int UNIT_BYTES = 32 << 10;
+
+/** A link that takes longer than this for a unit may be stuck, and no longer keeps others from starting a chunk. */
     private static final long TURN_NANOS = 1_000_000_000;
 
     private static final int BUSY_LINKS_MIN = 2;
@@ -31,6 +35,7 @@ final class SendLoad {
     private long periodEndsNanos = TreeProtocol.NEVER;
     private int idlePeriods;
     private double peakChunksPerPeriod;
+private double unitsPerPeriod;
     private int limitedHistory;
     private boolean saturated;
     private boolean backlogged;
@@ -53,7 +58,8 @@ final class SendLoad {
     /** Whether the link may be handed another chunk. A slow link gets one at a time, because a chunk cannot be taken back. */
     boolean hasRoom(BulkPeer link) {
         int unsent = link.downstream.unsentCount();
-        return unsent < state.settings.unsentChunksLimit() && (!link.sharesLoad || unsent <= link.load.recentCount() / 2);
+        return unsent < state.settings.unsentChunksLimit()
+                && (!link.sharesLoad || unsent <= link.load.recentCount() / 2);
     }
 
     /**
@@ -61,18 +67,20 @@ final class SendLoad {
      * and this node's own pulls would wait behind it.
      */
     boolean allowsAnotherLink() {
-        int free = BUSY_LINKS_MIN;
-        double chunks = 0;
-        for (BulkPeer link : state.links.values()) {
-            chunks += Math.max(link.load.chunksPerPeriod, link.load.sentCount);
-            free -= !link.lossy && link.downstream.unsentCount() > 0 && state.nowNanos - link.load.sinceNanos < TURN_NANOS ? 1 : 0;
-        }
-        return free + (int) chunks > 0;
-    }
+        int free = BUSY_LINKS_MIN + (int) unitsPerPeriod;
+for (BulkPeer link : state.links.values()) {
+boolean hasTurn = link.downstream.unsentCount() > 0 && state.nowNanos - link.load.sinceNanos < TURN_NANOS * unitsPerChunk();
+free -= hasTurn && !link.lossy ? 1 : 0;
+}
+return free > 0;
+}
+
+private int unitsPerChunk() { return Math.max(1, state.header.chunkBytes() / UNIT_BYTES); }
 
     /** Whether the stripes that this node pushes on the link have fallen behind. */
     boolean lags(BulkPeer link) {
-        return link.downstream.isOn() && link.load.backlogPeriods >= (link.load.isPathLimited() ? LAG_PERIODS : BUSY_LAG_PERIODS);
+        return link.downstream.isOn()
+                && link.load.backlogPeriods >= (link.load.isPathLimited() ? LAG_PERIODS : BUSY_LAG_PERIODS);
     }
 
     void update() {
@@ -81,7 +89,8 @@ final class SendLoad {
         }
         StripeSet pulled = state.fresh.isDealing() ? StripeSet.ALL : state.puller.stripes();
         for (BulkPeer link : state.links.values()) {
-            if (link.takesStatus) { report(link, pulled);
+            if (link.takesStatus) {
+                report(link, pulled);
             }
         }
     }
@@ -90,21 +99,24 @@ final class SendLoad {
         boolean lagging = !state.isSource && lags(link);
         boolean holdsUpSource = backlogged && state.leadsToSource(link);
         boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
-BulkFrame.Status status = matters && link.sharesLoad
-? new BulkFrame.Status(pulled, state.serves(link), lagging, saturated, holdsUpSource, link.lossy)
-: BulkFrame.Status.quiet(link.lossy);
+        BulkFrame.Status status = matters && link.sharesLoad
+                ? new BulkFrame.Status(pulled, state.serves(link), lagging, saturated, holdsUpSource, link.lossy)
+                : BulkFrame.Status.quiet(link.lossy);
         if (status != link.toldStatus && !status.equals(link.toldStatus)) {
             link.toldStatus = status;
-            state.send(link, status);
+link.hasSeenPulls |= !status.pulled().isEmpty();
+state.send(link, status);
         }
     }
 
     private void endPeriod() {
         double chunks = 0;
         int limitedCount = 0;
+int sentCount = 0;
         for (BulkPeer link : state.links.values()) {
             limitedCount += link.load.limitedHistory & 1;
-            link.load.endPeriod();
+            sentCount += link.load.sentCount;
+link.load.endPeriod();
             link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
             link.load.peerChunkCount = link.peerHas.cardinality();
             chunks += link.load.chunksPerPeriod;
@@ -113,7 +125,9 @@ BulkFrame.Status status = matters && link.sharesLoad
                 state.emit(new TransferEffect.CheckPath(link.number));
             }
         }
-        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
+        // Large chunks finish rarely, so their average spans more periods.
+unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
+peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
         // A single limited link that carries much less than this node has sent before leads to a slow peer.
         boolean limited = limitedCount > 1 || (limitedCount == 1 && 2 * chunks >= peakChunksPerPeriod);
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
@@ -128,7 +142,9 @@ BulkFrame.Status status = matters && link.sharesLoad
         if (!link.sharesLoad || waiting < BACKLOG_CHUNKS_MIN || link.downstream.sentBytes() == 0) {
             return false;
         }
-        return state.isSource ? EvenStripes.trails(state, link) : waiting >= BACKLOG_PERIODS * link.load.chunksPerPeriod;
+        return state.isSource
+                ? EvenStripes.trails(state, link)
+                : waiting >= BACKLOG_PERIODS * link.load.chunksPerPeriod;
     }
 
     long nextWakeNanos() {

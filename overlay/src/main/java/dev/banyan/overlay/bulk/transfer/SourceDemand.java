@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
 import java.util.BitSet;
+
 /** Decides what a member may pull from the source: only what the other holders have failed to supply because their uplinks are full. */
 final class SourceDemand {
     /** The other holders get this many periods for a chunk, and for the whole backlog, before the source helps. */
@@ -61,7 +62,8 @@ final class SourceDemand {
             }
         }
         // A relay also fetches what no neighbour has, because it passes that on.
-        boolean takesUnseen = (state.relays && !atSaturated.isEmpty()) || state.chunks.lackingCount() <= state.settings.endGameChunks();
+        boolean takesUnseen = (state.relays && !atSaturated.isEmpty())
+                || state.chunks.lackingCount() <= state.settings.endGameChunks();
         if (!takesUnseen) {
             chunks.and(atSaturated);
         }

@@ -1,9 +1,10 @@
 package dev.banyan.overlay.bulk.transfer;
 
+import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.ArrayList;
 import java.util.Collections;
-import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
+
 /**
  * Spends the capacity that pushed stripes leave on pulled chunks and, at the source, on {@link FreshChunks}. A pull that does not get its turn soon is
  * declined, so that the peer can turn to another holder without receiving the chunk twice.
@@ -13,12 +14,12 @@ final class SpareCapacity {
     static final long QUEUE_NANOS = 500_000_000;
 
     /** The precedence of pushed stripes and of the source's first copy. */
-private static final int PLANNED_WEIGHT = 16;
+    private static final int PLANNED_WEIGHT = 16;
 
-/** The precedence of a peer whose uplink is idle over one that could not forward more. */
-private static final int PREFERRED_WEIGHT = 3;
+    /** The precedence of a peer whose uplink is idle over one that could not forward more. */
+    private static final int PREFERRED_WEIGHT = 3;
 
-private final TransferState state;
+    private final TransferState state;
 
     SpareCapacity(TransferState state) {
         this.state = state;
@@ -50,7 +51,10 @@ private final TransferState state;
         boolean serves = state.serves(link);
         List<Integer> declined = new ArrayList<>(0);
         link.pullQueue.forEach((index, deadlineNanos) -> {
-            if (!serves || deadlineNanos <= state.nowNanos || link.peerHas.get(index) || !state.chunks.isVerified(index)) {
+            if (!serves
+                    || deadlineNanos <= state.nowNanos
+                    || link.peerHas.get(index)
+                    || !state.chunks.isVerified(index)) {
                 declined.add(index);
             }
         });
@@ -64,7 +68,10 @@ private final TransferState state;
     /** Fresh chunks go first, and to peers that can multiply them. Otherwise the peer that lacks most is served first. */
     private int compareUrgency(BulkPeer one, BulkPeer other) {
         int byRank = Integer.compare(rank(one), rank(other));
-        return byRank != 0 ? byRank : Integer.compare(one.load.peerChunkCount + one.load.sentCount, other.load.peerChunkCount + other.load.sentCount);
+        return byRank != 0
+                ? byRank
+                : Integer.compare(
+                        one.load.peerChunkCount + one.load.sentCount, other.load.peerChunkCount + other.load.sentCount);
     }
 
     private int rank(BulkPeer link) {
@@ -81,26 +88,32 @@ private final TransferState state;
             return false;
         }
         for (BulkPeer other : state.links.values()) {
-if (other.downstream.unsentCount() > 0 && !other.lossy && link.load.yieldsTo(other.load, weight(other, link), state.nowNanos)) { return false; }
-}
-return true;
-}
+            if (other.downstream.unsentCount() > 0
+                    && !other.lossy
+                    && link.load.yieldsTo(other.load, weight(other, link), state.nowNanos)) {
+                return false;
+            }
+        }
+        return true;
+    }
 
-/** How many times more of the uplink a busy link deserves than the unplanned chunks of another; 0 if it has no precedence. */
-private int weight(BulkPeer busy, BulkPeer link) {
-boolean multiplies = busy.serves() && !busy.status.saturated() && link.status.saturated();
-if (awaitsFresh(link)) {
-return awaitsFresh(busy) && multiplies ? PREFERRED_WEIGHT : 0;
-}
-if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) { return PLANNED_WEIGHT; }
-return multiplies && !busy.pullQueue.isEmpty() ? PREFERRED_WEIGHT : 0;
-}
+    /** How many times more of the uplink a busy link deserves than the unplanned chunks of another; 0 if it has no precedence. */
+    private int weight(BulkPeer busy, BulkPeer link) {
+        boolean multiplies = busy.serves() && !busy.status.saturated() && link.status.saturated();
+        if (awaitsFresh(link)) {
+            return awaitsFresh(busy) && multiplies ? PREFERRED_WEIGHT : 0;
+        }
+        if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) {
+            return PLANNED_WEIGHT;
+        }
+        return multiplies && !busy.pullQueue.isEmpty() ? PREFERRED_WEIGHT : 0;
+    }
 
-private boolean awaitsFresh(BulkPeer link) {
-return state.fresh.dealsTo(link) && !link.status.backlogged() && !state.fresh.allowsPulls(link);
-}
+    private boolean awaitsFresh(BulkPeer link) {
+        return state.fresh.dealsTo(link) && !link.status.backlogged() && !state.fresh.allowsPulls(link);
+    }
 
-private boolean sendNext(BulkPeer link) {
+    private boolean sendNext(BulkPeer link) {
         boolean isPull = !link.pullQueue.isEmpty();
         int index = isPull ? oldestPull(link) : state.fresh.next(link);
         if (index < 0 || (isPull && !state.serves(link))) {

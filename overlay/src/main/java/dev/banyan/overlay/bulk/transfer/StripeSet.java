@@ -14,9 +14,9 @@ public record StripeSet(int count, long stripes) {
     static final StripeSet NONE = new StripeSet(1, 0);
 
     /** Every chunk, whatever the number of stripes. */
-static final StripeSet ALL = new StripeSet(1, 1);
+    static final StripeSet ALL = new StripeSet(1, 1);
 
-/** Sets come from the wire: what does not fit throws {@link IllegalArgumentException}. */
+    /** Sets come from the wire: what does not fit throws {@link IllegalArgumentException}. */
     public StripeSet {
         if (count < 1 || count > COUNT_MAX) {
             throw new IllegalArgumentException("stripes must be 1.." + COUNT_MAX + ", was " + count);

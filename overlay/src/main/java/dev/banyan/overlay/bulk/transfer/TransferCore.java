@@ -1,7 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
-import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.LinkRole;
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
@@ -34,7 +34,7 @@ public final class TransferCore {
     private final Repairs repairs;
     private final Intake intake;
     private final Pusher pusher;
-private final SpareCapacity spare;
+    private final SpareCapacity spare;
     private final AccessMeter meter;
     private final EarlyPages earlyPages;
     private final PageMaker pageMaker;
@@ -55,7 +55,7 @@ private final SpareCapacity spare;
         endGame = new EndGame(state);
         repairs = new Repairs(state, credit, upstreams, endGame, holdBack);
         pusher = new Pusher(state);
-spare = new SpareCapacity(state);
+        spare = new SpareCapacity(state);
         meter = new AccessMeter(state);
         intake = new Intake(state, repairs, meter);
         earlyPages = new EarlyPages(state);
@@ -103,13 +103,13 @@ spare = new SpareCapacity(state);
     }
 
     /** Sets the member that runs this core, before the first input, and returns this core. */
-public TransferCore on(Member self) {
-state.relays = self.slots() > 0 && self.id().isDialable();
-state.salt = self.id().digest() * 0x9E3779B97F4A7C15L | 1;
-return this;
-}
+    public TransferCore on(Member self) {
+        state.relays = self.slots() > 0 && self.id().isDialable();
+        state.salt = self.id().digest() * 0x9E3779B97F4A7C15L | 1;
+        return this;
+    }
 
-// ---- what the shell asks
+    // ---- what the shell asks
 
     /** The transfer's header; of a stream another one once its end is known. */
     public TransferHeader header() {
@@ -183,8 +183,8 @@ return this;
         wake = Math.min(wake, Math.min(upstreams.nextWakeNanos(), meter.nextWakeNanos()));
         wake = Math.min(wake, Math.min(state.inbound.nextWakeNanos(), state.outbound.nextWakeNanos()));
         wake = Math.min(wake, Math.min(state.load.nextWakeNanos(), state.puller.nextWakeNanos()));
-wake = Math.min(wake, spare.nextWakeNanos());
-return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
+        wake = state.recovering ? wake : Math.min(wake, spare.nextWakeNanos());
+        return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()));
     }
 
     /** The moment of {@link #nextWakeNanos} has come (or an earlier one). */
@@ -232,17 +232,17 @@ return Math.min(wake, Math.min(holdBack.nextWakeNanos(), endGame.nextWakeNanos()
         } else {
             BulkPeer opened = new BulkPeer(link, peer, role);
             opened.remote = remote;
-opened.toSource = peer.equals(state.header.source());
+            opened.toSource = peer.equals(state.header.source());
             open(opened);
         }
         return update();
     }
 
     private int linkLimit() {
-return state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCount() : 0);
-}
+        return state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCount() : 0);
+    }
 
-/** Recipients that only dial out have a limit of their own, so that they cannot take the place of the links that bring the data. */
+    /** Recipients that only dial out have a limit of their own, so that they cannot take the place of the links that bring the data. */
     private long linksLike(NodeId peer) {
         return state.links.values().stream()
                 .filter(link -> isOutboundRecipient(link.peer) == isOutboundRecipient(peer))
@@ -272,17 +272,25 @@ return state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCou
 
     /** Nothing has come over the link for longer than a healthy link is ever silent; or bytes come again. */
     public List<TransferEffect> linkSuspected(long nowNanos, int link, boolean suspected) {
-        return onLink(nowNanos, link, open -> { open.suspected = suspected; state.puller.reconsider(); });
-}
+        return onLink(nowNanos, link, open -> {
+            open.suspected = suspected;
+            state.puller.reconsider();
+        });
+    }
 
-/**
+    /**
      * The positive response to a CheckPath effect.
      *
      * @param byLoss whether packet loss is the limit, so that more connections would carry more
      */
-public List<TransferEffect> pathLimited(long nowNanos, int link, boolean byLoss) {
-return onLink(nowNanos, link, open -> { open.load.limitedHistory |= 1; if (byLoss) { state.parallel.lossLimited(open); } });
-}
+    public List<TransferEffect> pathLimited(long nowNanos, int link, boolean byLoss) {
+        return onLink(nowNanos, link, open -> {
+            open.load.limitedHistory |= 1;
+            if (byLoss) {
+                state.parallel.lossLimited(open);
+            }
+        });
+    }
 
     /** A frame came over a link. */
     public List<TransferEffect> frameReceived(long nowNanos, int link, BulkFrame frame) {
@@ -301,7 +309,7 @@ return onLink(nowNanos, link, open -> { open.load.limitedHistory |= 1; if (byLos
     private void sent(BulkPeer link, int wireBytes) {
         link.sentNanos = state.nowNanos;
         link.load.sent(state.nowNanos);
-meter.sent(wireBytes);
+        meter.sent(wireBytes);
     }
 
     /**
@@ -325,9 +333,9 @@ meter.sent(wireBytes);
         state.nowNanos = nowNanos;
         BulkPeer open = state.links.get(link);
         if (open != null && open.downstream.isSendingPulled(index)) {
-state.send(open, new BulkFrame.Decline(List.of(index)));
-}
-if (open != null && open.downstream.notSent(index)) {
+            state.send(open, new BulkFrame.Decline(List.of(index)));
+        }
+        if (open != null && open.downstream.notSent(index)) {
             state.counters.sentBytes -= state.header.chunkLength(index);
             open.peerHas.clear(index);
             if (state.chunks.isVerified(index)) {
@@ -355,7 +363,7 @@ if (open != null && open.downstream.notSent(index)) {
     public List<TransferEffect> planned(long nowNanos, List<Optional<NodeId>> parents) {
         state.nowNanos = nowNanos;
         state.parallel.planned(parents);
-upstreams.planned(state.parallel.parents());
+        upstreams.planned(state.parallel.parents());
         return update();
     }
 
@@ -541,18 +549,20 @@ upstreams.planned(state.parallel.parents());
             state.end.update();
             repairs.expire();
             relay.update();
-if (state.parallel.update()) { upstreams.planned(state.parallel.parents()); }
+            if (state.parallel.update()) {
+                upstreams.planned(state.parallel.parents());
+            }
             state.puller.chooseStripes(holdBack.isActive() || earlyPages.isWaiting());
-upstreams.update();
+            upstreams.update();
             holdBack.update();
             repairs.update();
             credit.update();
-state.puller.update();
+            state.puller.update(credit);
             earlyPages.update();
             pusher.update();
-state.fresh.update();
-spare.update();
-state.load.update();
+            state.fresh.update();
+            spare.update();
+            state.load.update();
             meter.update();
             pageMaker.update();
             copy.finishIfComplete();

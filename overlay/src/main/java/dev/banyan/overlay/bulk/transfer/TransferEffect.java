@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.transfer;
 
 import dev.banyan.tree.protocol.NodeId;
+
 /** What a {@link TransferCore} asks of its shell. Carried out in order. */
 public sealed interface TransferEffect {
     /** Dispatches on the kind; a new kind does not compile until every visitor has an answer to it. */
@@ -154,24 +155,30 @@ public sealed interface TransferEffect {
     }
 
     /** This node has begun to pull, and needs links to more holders. At most once. */
-record PeersWanted() implements TransferEffect {
-@Override
-public void accept(Visitor visitor) { visitor.peersWanted(this); }
-}
+    record PeersWanted() implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.peersWanted(this);
+        }
+    }
 
-/** Dials the {@link ParallelLinks} to a peer, to which one link is open. At most once for each peer. */
-record ParallelLinksWanted(NodeId peer) implements TransferEffect {
-@Override
-public void accept(Visitor visitor) { visitor.parallelLinksWanted(this); }
-}
+    /** Dials the {@link ParallelLinks} to a peer, to which one link is open. At most once for each peer. */
+    record ParallelLinksWanted(NodeId peer) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.parallelLinksWanted(this);
+        }
+    }
 
-/** Asks why a link has unsent chunks. The shell calls {@link TransferCore#pathLimited} if they wait for the network or a rate limit. */
-record CheckPath(int link) implements TransferEffect {
-@Override
-public void accept(Visitor visitor) { visitor.checkPath(this); }
-}
+    /** Asks why a link has unsent chunks. The shell calls {@link TransferCore#pathLimited} if they wait for the network or a rate limit. */
+    record CheckPath(int link) implements TransferEffect {
+        @Override
+        public void accept(Visitor visitor) {
+            visitor.checkPath(this);
+        }
+    }
 
-/** Why received bytes are not used; each is counted. */
+    /** Why received bytes are not used; each is counted. */
     enum DropReason {
         /** The node has the chunk or page, or is getting it from elsewhere and has it in hand. */
         DUPLICATE,
@@ -193,6 +200,8 @@ public void accept(Visitor visitor) { visitor.checkPath(this); }
         BAD_CHUNKS,
         /** This node has as many links of the transfer as {@code link-limit} allows. */
         TOO_MANY_LINKS,
+/** Pulls that the peer has not answered occupy the window. */
+STALLED,
         /** The transfer is over at this node. */
         TRANSFER_OVER;
 
@@ -238,10 +247,10 @@ public void accept(Visitor visitor) { visitor.checkPath(this); }
 
         void slotWanted(SlotWanted effect);
 
-void peersWanted(PeersWanted effect);
+        void peersWanted(PeersWanted effect);
 
-void parallelLinksWanted(ParallelLinksWanted effect);
+        void parallelLinksWanted(ParallelLinksWanted effect);
 
-void checkPath(CheckPath effect);
+        void checkPath(CheckPath effect);
     }
 }

@@ -59,9 +59,9 @@ public record TransferHeader(
     public static final int CHUNKS_MAX = 1 << 20;
 
     private static final int NAME_BYTES_MAX = 255;
-private static final int SOURCE_PEERS_MIN = 16;
-private static final int SOURCE_PEERS_MAX = 128;
-private static final long BYTES_PER_SOURCE_PEER = 1 << 20;
+    private static final int SOURCE_PEERS_MIN = 16;
+    private static final int SOURCE_PEERS_MAX = 128;
+    private static final long BYTES_PER_SOURCE_PEER = 1 << 20;
 
     public TransferHeader {
         if (!id.source().equals(source.name()) || id.incarnation() != source.incarnation()) {
@@ -309,11 +309,13 @@ private static final long BYTES_PER_SOURCE_PEER = 1 << 20;
     }
 
     /** How many members may dial the source to pull from it. Each link has a fixed cost, so small content has fewer. */
-public int sourcePeerCount() {
-return isPlanned() ? (int) Math.max(SOURCE_PEERS_MIN, Math.min(SOURCE_PEERS_MAX, fileBytes / BYTES_PER_SOURCE_PEER)) : 0;
-}
+    public int sourcePeerCount() {
+        return isPlanned()
+                ? (int) Math.max(SOURCE_PEERS_MIN, Math.min(SOURCE_PEERS_MAX, fileBytes / BYTES_PER_SOURCE_PEER))
+                : 0;
+    }
 
-/** The page that holds the chunk's digest. */
+    /** The page that holds the chunk's digest. */
     public int pageOf(int index) {
         return index / chunksPerPage();
     }

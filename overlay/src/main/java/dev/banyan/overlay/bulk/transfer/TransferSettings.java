@@ -33,7 +33,8 @@ public record TransferSettings(
         int linkLimit,
         int endGameChunks,
         Duration planPatience,
-        Duration comparePatience, double sourceCopiesMax) {
+        Duration comparePatience,
+        double sourceCopiesMax) {
     /** Largest window that can be set, and most credit a peer may give ahead of what was sent. */
     public static final long WINDOW_BYTES_MAX = 1L << 30;
 
@@ -45,10 +46,10 @@ public record TransferSettings(
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static TransferSettings from(Section bulk) {
         double sourceCopiesMax = bulk.doubleBetween(0, 1_000_000, "max-source-copies");
-if (sourceCopiesMax > 0 && sourceCopiesMax < 1) {
-throw bulk.bad("max-source-copies", "must be at least 1, or 0 for no limit, was " + sourceCopiesMax);
-}
-return new TransferSettings(
+        if (sourceCopiesMax > 0 && sourceCopiesMax < 1) {
+            throw bulk.bad("max-source-copies", "must be at least 1, or 0 for no limit, was " + sourceCopiesMax);
+        }
+        return new TransferSettings(
                 bulk.bytesBetween(WINDOW_BYTES_MIN, WINDOW_BYTES_MAX, "window"),
                 // Shorter repairs sooner; longer than the round trip avoids needless changes.
                 bulk.positiveDuration("upstream-idle", Duration.ofMillis(500)),
@@ -67,6 +68,7 @@ return new TransferSettings(
                 bulk.positiveDuration("plan-patience", Duration.ofSeconds(1)),
                 // Twice what a page of the largest chunks takes from a slow disk. Shorter: more is sent again where
                 // disks are busy.
-                bulk.duration("compare-patience", Duration.ofSeconds(5)), sourceCopiesMax);
+                bulk.duration("compare-patience", Duration.ofSeconds(5)),
+                sourceCopiesMax);
     }
 }

@@ -28,10 +28,10 @@ final class TransferState {
     final SiteBorder border = new SiteBorder(this);
     final SiteAllowance inbound = new SiteAllowance(this, true);
     final SiteAllowance outbound = new SiteAllowance(this, false);
-final SendLoad load = new SendLoad(this);
-final FreshChunks fresh = new FreshChunks(this);
-final Puller puller = new Puller(this);
-final ParallelLinks parallel = new ParallelLinks(this);
+    final SendLoad load = new SendLoad(this);
+    final FreshChunks fresh = new FreshChunks(this);
+    final Puller puller = new Puller(this);
+    final ParallelLinks parallel = new ParallelLinks(this);
     final TransferSettings settings;
     final boolean isSource;
     final ChunkTable chunks;
@@ -68,12 +68,12 @@ final ParallelLinks parallel = new ParallelLinks(this);
     boolean recovering;
 
     /** Whether this node uploads for other members. */
-boolean relays = true;
+    boolean relays = true;
 
-/** An odd number that differs between members. */
-long salt = 1;
+    /** An odd number that differs between members. */
+    long salt = 1;
 
-/** Nothing is done any more. */
+    /** Nothing is done any more. */
     boolean over;
 
     long nowNanos;
@@ -120,7 +120,7 @@ long salt = 1;
         chunks.endsAt(exact);
         refetch.tailMap(exact.chunkCount(), true).clear();
         links.values().forEach(link -> link.endsAt(exact.chunkCount()));
-puller.reconsider();
+        puller.reconsider();
     }
 
     /** Whether this node has all of the file, and can show and give it. */
@@ -161,7 +161,8 @@ puller.reconsider();
 
     /** Whether any stripe has an upstream. */
     boolean hasUpstream() {
-        for (BulkPeer upstream : upstreams) { if (upstream != null) {
+        for (BulkPeer upstream : upstreams) {
+            if (upstream != null) {
                 return true;
             }
         }
@@ -190,8 +191,10 @@ puller.reconsider();
 
     private long longestGapNanos() {
         long longest = 0;
-for (long gap : gapNanos) { longest = Math.max(longest, gap); }
-return longest;
+        for (long gap : gapNanos) {
+            longest = Math.max(longest, gap);
+        }
+        return longest;
     }
 
     /** The link shows that it works, or had no chance to. */
@@ -211,16 +214,18 @@ return longest;
     }
 
     /** Those of the chunks that belong to one of the stripes; a new set. */
-BitSet ofStripes(BitSet all, StripeSet stripes) {
-BitSet some = new BitSet();
-for (int stripe = 0; stripe < stripeCount(); stripe++) {
-if (stripes.has(stripe)) { some.or(stripeChunks(stripe)); }
-}
-some.and(all);
-return some;
-}
+    BitSet ofStripes(BitSet all, StripeSet stripes) {
+        BitSet some = new BitSet();
+        for (int stripe = 0; stripe < stripeCount(); stripe++) {
+            if (stripes.has(stripe)) {
+                some.or(stripeChunks(stripe));
+            }
+        }
+        some.and(all);
+        return some;
+    }
 
-/** The bytes of the stripes that this node lacks. */
+    /** The bytes of the stripes that this node lacks. */
     long lackingBytes(StripeSet stripes) {
         long count = 0;
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
@@ -330,7 +335,9 @@ return some;
         send(
                 link,
                 new BulkFrame.HaveMap(
-                        header.bitmap(header.chunkCount(), map), header.bitmap(header.pageCount(), pages), header.isPlanned()));
+                        header.bitmap(header.chunkCount(), map),
+                        header.bitmap(header.pageCount(), pages),
+                        header.isPlanned()));
     }
 
     /** {@code pages-ahead} in pages of this transfer: those with fewer digests go as many chunks ahead as full ones. */
@@ -350,29 +357,31 @@ return some;
     }
 
     /** Hands a chunk to the link. It costs credit unless the peer has pulled it. */
-void sendChunk(BulkPeer link, int index) {
-int bytes = header.chunkLength(index);
-boolean isPulled = !link.pullQueue.isEmpty() && link.pullQueue.remove(index) != null;
-load.sending(link);
-link.downstream.sending(index, isPulled ? 0 : bytes);
-link.peerHas.set(index);
-link.news.clear(index);
-fresh.heldBy(link, index, index + 1);
-counters.sentBytes += bytes;
-emit(new TransferEffect.SendChunk(link.number, index));
-}
+    void sendChunk(BulkPeer link, int index) {
+        int bytes = header.chunkLength(index);
+        boolean isPulled = !link.pullQueue.isEmpty() && link.pullQueue.remove(index) != null;
+        load.sending(link);
+        link.downstream.sending(index, isPulled ? 0 : bytes);
+        link.peerHas.set(index);
+        link.news.clear(index);
+        fresh.heldBy(link, index, index + 1);
+        counters.sentBytes += bytes;
+        emit(new TransferEffect.SendChunk(link.number, index));
+    }
 
-/** Whether this node serves the peer's pulls. */
-boolean serves(BulkPeer link) {
-return link.sharesLoad && header.kind().sendsChunks() && (isSource ? fresh.allowsPulls(link) : relays && !pureRelay);
-}
+    /** Whether this node serves the peer's pulls. */
+    boolean serves(BulkPeer link) {
+        return link.sharesLoad
+                && header.kind().sendsChunks()
+                && (isSource ? fresh.allowsPulls(link) : relays && !pureRelay);
+    }
 
-/** Whether the peer is a source that deals fresh chunks to this node, for which it needs credit. */
-boolean isDealer(BulkPeer link) {
-return link.toSource && link.isPulling() && relays && !puller.stripes().isEmpty();
-}
+    /** Whether the peer is a source that deals fresh chunks to this node, for which it needs credit. */
+    boolean isDealer(BulkPeer link) {
+        return link.toSource && link.isPulling() && relays && !puller.stripes().isEmpty();
+    }
 
-/** Whether a neighbour is yet to get the chunk from this node, as far as that is known now. */
+    /** Whether a neighbour is yet to get the chunk from this node, as far as that is known now. */
     boolean isOwed(int index) {
         for (BulkPeer link : links.values()) {
             if (link.downstream.needs(index) || (link.isPulling() && !pureRelay && link.pullQueue.containsKey(index))) {
@@ -424,11 +433,12 @@ return link.toSource && link.isPulling() && relays && !puller.stripes().isEmpty(
         for (int stripe = 0; stripe < upstreams.length; stripe++) {
             if (upstreams[stripe] == link) {
                 upstreams[stripe] = null;
-            } }
-takeBackRequests(link);
-fresh.lost(link);
-puller.reconsider();
-}
+            }
+        }
+        takeBackRequests(link);
+        fresh.lost(link);
+        puller.reconsider();
+    }
 
     /** Has a peer stop what it does for this node: it gives its unused credit back. */
     void stop(BulkPeer link) {

@@ -162,11 +162,11 @@ final class UpstreamChoice {
                 state.upstreams[stripe] = null;
             }
             turns[stripe].served = false;
-if (state.puller.stripes().has(stripe)) {
-// So that it returns to its planned parent, and not to the source, if the pulls stall.
-turns[stripe].takenAsPlanned = NO_LINK;
-graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
-}
+            if (state.puller.stripes().has(stripe)) {
+                // So that it returns to its planned parent, and not to the source, if the pulls stall.
+                turns[stripe].takenAsPlanned = NO_LINK;
+                graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
+            }
             return;
         }
         if (state.pureRelay && current != null && !turns[stripe].served) {
@@ -225,8 +225,8 @@ graceBeganNanos = Math.max(graceBeganNanos, state.puller.progressNanos());
         link.toldStripes = stripes;
         if (stripes.isEmpty()) {
             link.stoppedStripes = told;
-link.stoppedNanos = state.nowNanos;
-state.stop(link);
+            link.stoppedNanos = state.nowNanos;
+            state.stop(link);
             return;
         }
         boolean more = stripes.count() != told.count() || (stripes.stripes() & ~told.stripes()) != 0;
@@ -340,7 +340,9 @@ state.stop(link);
     }
 
     private boolean needsUpstream(int stripe) {
-        return !state.isSource && !state.puller.stripes().has(stripe) && (state.chunks.lacksAnyOf(stripe)
+        return !state.isSource
+                && !state.puller.stripes().has(stripe)
+                && (state.chunks.lacksAnyOf(stripe)
                         || (stripe == 0 && !state.pureRelay && state.pages.cardinality() < state.header.pageCount()));
     }
 
@@ -384,7 +386,7 @@ state.stop(link);
             return gives && !state.leadsToSource(current) && !current.remote ? current : null;
         }
         List<BulkPeer> others = state.links.values().stream()
-                .filter(link -> link.isUsable() && !state.leadsToSource(link) && !link.remote)
+                .filter(link -> link.isUsable() && !state.leadsToSource(link) && !link.remote && !link.isLeaf())
                 .toList();
         int most =
                 others.stream().mapToInt(link -> link.offersOf(missing)).max().orElse(0);
@@ -433,8 +435,10 @@ state.stop(link);
         Optional<NodeId> parent =
                 stripe < state.plannedParents.size() ? state.plannedParents.get(stripe) : Optional.empty();
         if (parent.isPresent()) {
-BulkPeer parallel = state.parallel.linkOf(stripe, parent.get());
-if (parallel != null) { return parallel; }
+            BulkPeer parallel = state.parallel.linkOf(stripe, parent.get());
+            if (parallel != null) {
+                return parallel;
+            }
             if (current != null && current.isUsable() && current.peer.equals(parent.get())) {
                 return current;
             }
@@ -459,7 +463,7 @@ if (parallel != null) { return parallel; }
             if (state.leadsToSource(link) && (state.nowNanos < turns[stripe].sourceNanos || sparesSource(stripe))) {
                 continue;
             }
-            if (isBeyondBorder(stripe, link)) {
+            if (isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
                 continue;
             }
             if (isDefault(link)) {
@@ -493,7 +497,7 @@ if (parallel != null) { return parallel; }
                 continue;
             }
             // A second link to the same peer would only repeat the chunks in flight.
-            if (link.peer.equals(current.peer) || isBeyondBorder(stripe, link)) {
+            if (link.peer.equals(current.peer) || isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
                 continue;
             }
             int offers = link.offersOf(missing);
@@ -518,7 +522,10 @@ if (parallel != null) { return parallel; }
         return null;
     }
 
-    /** Whether the peer is in another site, and has nothing to give or may not be used yet. */
+    /** A member that relays nothing is spared as long as the source is. */
+boolean isSparedLeaf(int stripe, BulkPeer link) { return link.isLeaf() && sparesSource(stripe); }
+
+/** Whether the peer is in another site, and has nothing to give or may not be used yet. */
     private boolean isBeyondBorder(int stripe, BulkPeer link) {
         return link.remote
                 && state.header.isPlanned()
@@ -555,7 +562,7 @@ if (parallel != null) { return parallel; }
      * was wrong.
      */
     private int preference(BulkPeer link) {
-        if (state.atFault.contains(link.peer)) {
+        if (state.atFault.contains(link.peer) || link.isLeaf()) {
             return LAST_CHOICE;
         }
         if (isPlanned()) {

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.group.core;
 
-import dev.banyan.overlay.state.core.Presence;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorSettings;
 import dev.banyan.overlay.bulk.coordinator.GroupView;
@@ -20,6 +19,7 @@ import dev.banyan.overlay.live.core.LiveSettings;
 import dev.banyan.overlay.live.core.StreamHost;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.MemberTableListener;
+import dev.banyan.overlay.state.core.Presence;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -89,7 +89,7 @@ public final class GroupCore {
 
     private final NodeId self;
     private final Member member;
-private final Settings settings;
+    private final Settings settings;
     private final Attachment attachment;
     private final TransferCoordinator directory;
     private final GroupActions actions;
@@ -129,7 +129,7 @@ private final Settings settings;
      */
     public GroupCore(Member self, Attachment attachment, Settings settings, Host host) {
         this.self = self.id();
-this.member = self;
+        this.member = self;
         this.settings = settings;
         this.attachment = attachment;
         this.directory = new TransferCoordinator(self, settings.directory(), view);

@@ -65,7 +65,6 @@ public abstract class OneDirectory {
                 d.planInterval(),
                 d.inlineMax(),
                 1500,
-                
                 LEAVE_TIMEOUT);
     }
 

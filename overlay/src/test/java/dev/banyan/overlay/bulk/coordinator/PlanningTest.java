@@ -10,7 +10,6 @@ import dev.banyan.overlay.bulk.transfer.Fixtures;
 import dev.banyan.overlay.bulk.transfer.OriginFetch;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -278,7 +277,6 @@ class PlanningTest extends OneDirectory {
         tick();
         assertThat(plansTo(CHILD)).isEmpty();
     }
-
 
     @Test
     void anOlderPlanChangesNothing() {

@@ -52,17 +52,16 @@ class OutboundPlanTest {
 
     private static StripePlanner planner(NodeId source) {
         TransferId id = new TransferId(source.name(), 1, 1);
-        return new StripePlanner(
-                new TransferHeader(
-                        id,
-                        source,
-                        "file",
-                        1 << 26,
-                        FileMetadata.UNKNOWN,
-                        1 << 16,
-                        4,
-                        RecipientSet.ALL,
-                        TransferKind.File.UNORDERED));
+        return new StripePlanner(new TransferHeader(
+                id,
+                source,
+                "file",
+                1 << 26,
+                FileMetadata.UNKNOWN,
+                1 << 16,
+                4,
+                RecipientSet.ALL,
+                TransferKind.File.UNORDERED));
     }
 
     private static StripePlan plan(StripePlanner planner, NavigableMap<NodeId, RosterMember> roster) {

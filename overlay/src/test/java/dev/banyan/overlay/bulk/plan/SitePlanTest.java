@@ -42,17 +42,16 @@ class SitePlanTest {
             List.of("eu/a", "eu/b", "eu", "us/a", "us/b", "us/c", "asia/a", "asia/b", "");
 
     private final SortedMap<NodeId, RosterMember> roster = new TreeMap<>();
-    private final StripePlanner planner = new StripePlanner(
-            new TransferHeader(
-                    new TransferId(SOURCE.name(), SOURCE.incarnation(), 1),
-                    SOURCE,
-                    "file",
-                    1 << 30,
-                    FileMetadata.UNKNOWN,
-                    1 << 20,
-                    4,
-                    RecipientSet.ALL,
-                    TransferKind.File.UNORDERED));
+    private final StripePlanner planner = new StripePlanner(new TransferHeader(
+            new TransferId(SOURCE.name(), SOURCE.incarnation(), 1),
+            SOURCE,
+            "file",
+            1 << 30,
+            FileMetadata.UNKNOWN,
+            1 << 20,
+            4,
+            RecipientSet.ALL,
+            TransferKind.File.UNORDERED));
     private long epoch;
 
     private static NodeId id(int index) {
@@ -159,12 +158,7 @@ class SitePlanTest {
         IntStream.range(0, 12).forEach(i -> add(i, i < 8 ? "near" : "far", 4));
         roster.replaceAll((id, known) -> {
             long rate = id.equals(id(3)) || known.site().path().equals("far") ? 10_000_000 : 100_000_000;
-            return new RosterMember(
-                    known.member(),
-                    known.parent(),
-                    new AccessRate(rate, 0, false),
-                    
-                    false);
+            return new RosterMember(known.member(), known.parent(), new AccessRate(rate, 0, false), false);
         });
 
         assertThat(new WeakMembers(SOURCE).choose(roster)).containsExactly(id(3));

@@ -210,7 +210,6 @@ class StripePlannerTest {
         }
     }
 
-
     @Test
     void plansAnewWhenATenthOfTheEdgesIsLostOrWanted() {
         NavigableMap<NodeId, RosterMember> roster = roster(41, Integer.MAX_VALUE);

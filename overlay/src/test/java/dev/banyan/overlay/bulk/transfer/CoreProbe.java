@@ -85,7 +85,8 @@ final class CoreProbe {
                 d.linkLimit(),
                 d.endGameChunks(),
                 d.planPatience(),
-                d.comparePatience(), d.sourceCopiesMax());
+                d.comparePatience(),
+                d.sourceCopiesMax());
     }
 
     static Bitmap map(int... chunks) {
