@@ -213,7 +213,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     public void checkPath(TransferEffect.CheckPath effect) {
         Link link = linkOf(effect.link());
         if (link != null && link.isPathLimited()) {
-            driver.batch((core, now) -> core.pathLimited(now, effect.link(), false));
+            driver.batch((core, now) -> core.pathLimited(now, effect.link(), link.isLossLimited()));
         }
     }
 

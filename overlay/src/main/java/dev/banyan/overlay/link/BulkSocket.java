@@ -19,6 +19,12 @@ final class BulkSocket {
     private static final long CLOCK_OFFSET_NANOS =
             TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
 
+    /** On a shorter path, TCP recovers from a loss quickly. */
+    private static final long LONG_RTT_NANOS = 20_000_000;
+
+    /** This many consecutive losses without a queue show a lossy path. */
+    private static final int RANDOM_LOSSES = 3;
+
     private final Channel channel;
     private final OneWayDelay delay;
     private final DelayBackoff backoff = new DelayBackoff();
@@ -35,6 +41,8 @@ final class BulkSocket {
     /** When a sample last showed no data waiting for the network. */
     private long unhinderedNanos;
 
+    private int randomLosses;
+    private long lossNanos;
     private boolean sampling;
     private boolean closed;
     private volatile long roomBytes;
@@ -69,6 +77,11 @@ final class BulkSocket {
     /** Whether data in the kernel has been waiting for the network, and not for the peer to read. */
     boolean isPathLimited() {
         return last.unsentBytes() > 0 && sampledNanos - unhinderedNanos > 2 * SAMPLE_NANOS;
+    }
+
+    /** See {@link Link#isLossLimited}. */
+    boolean isLossLimited() {
+        return randomLosses == RANDOM_LOSSES;
     }
 
     /** The kernel has accepted more bytes. */
@@ -116,6 +129,7 @@ final class BulkSocket {
             unhinderedNanos = now;
         }
         backOff(now, info);
+        countLoss(now, info);
         recordSent(now, info);
         last = info;
         sampledNanos = now;
@@ -166,6 +180,15 @@ final class BulkSocket {
     private boolean waitsForReader(TcpInfo info) {
         return info.windowLimitedNanos() > last.windowLimitedNanos()
                 && (info.unackedSegments() <= DELAYED_SEGMENTS || info.isLocal());
+    }
+
+    private void countLoss(long now, TcpInfo info) {
+        if (info.minRttNanos() < LONG_RTT_NANOS || info.queueNanos() > info.minRttNanos() / 4) {
+            randomLosses = 0;
+        } else if (info.retransmittedBytes() > last.retransmittedBytes() && now - lossNanos > 2 * info.rttNanos()) {
+            lossNanos = now;
+            randomLosses = Math.min(RANDOM_LOSSES, randomLosses + 1);
+        }
     }
 
     private void resizeQueue(long now) {

@@ -79,6 +79,9 @@ public interface Link {
      */
     boolean isPathLimited();
 
+    /** Whether packet loss without congestion slows this bulk link down, so that several links would carry more. On the link's event loop only. */
+    boolean isLossLimited();
+
     /** Bytes accepted by {@link #send} that the kernel has not taken yet, headers included. */
     long unsentBytes();
 

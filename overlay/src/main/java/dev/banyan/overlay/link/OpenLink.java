@@ -46,6 +46,7 @@ final class OpenLink implements Link, Stage {
     /** Null unless this is a bulk link whose kernel provides {@link TcpInfo}. */
     private final @Nullable BulkSocket socket;
 
+    private final boolean usesBbr;
     private final LinkLiveness liveness;
     private final boolean bulk;
 
@@ -89,8 +90,12 @@ final class OpenLink implements Link, Stage {
         if (bulk) {
             connection.channel().pipeline().addFirst(runtime.downLimit());
             connection.carryFiles();
-            settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
         }
+        this.usesBbr = bulk
+                && settings.congestionControl()
+                        .filter(name ->
+                                TcpOptions.congestionControl(connection.channel(), name) && name.startsWith("bbr"))
+                        .isPresent();
         TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
         this.socket = info == null || info.sentBytes() == 0
                 ? null
@@ -205,6 +210,11 @@ final class OpenLink implements Link, Stage {
     @Override
     public boolean isPathLimited() {
         return !ended && (outbound.waitsForPacer() || (socket == null ? !writable() : socket.isPathLimited()));
+    }
+
+    @Override
+    public boolean isLossLimited() {
+        return !usesBbr && socket != null && socket.isLossLimited();
     }
 
     @Override

@@ -167,6 +167,11 @@ class LiveShellTest {
         }
 
         @Override
+        public boolean isLossLimited() {
+            return false;
+        }
+
+        @Override
         public boolean isPathLimited() {
             return false;
         }

@@ -1,7 +1,5 @@
 package dev.banyan.overlay.bulk.coordinator;
 
-import com.fasterxml.jackson.core.Version;
-import dev.banyan.overlay.bulk.coordinator.TransferMessage.Routes;
 import dev.banyan.overlay.bulk.plan.Route;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.tree.backoff.Backoff;
@@ -17,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** One node's state of a plan that is distributed as routes. */
 final class RouteState {
     private static final Backoff RETRY = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(16));
-private static final int PULL_PEER_ATTEMPTS = 4;
+    private static final int PULL_PEER_ATTEMPTS = 4;
 
     /** The newest plan that this node has heard of, without routes; null if there is none, or a whole plan has replaced it. */
     TransferMessage.@Nullable Routes newest;
@@ -33,20 +31,23 @@ private static final int PULL_PEER_ATTEMPTS = 4;
 
     private long askNanos = TreeProtocol.NEVER;
     private int attemptsLeft;
-private long retryNanos = RETRY.firstNanos();
+    private long retryNanos = RETRY.firstNanos();
 
     /** This node asks for its route at that time, unless it has a usable one by then. */
     void askAt(long nanos) {
-attemptsLeft = Integer.MAX_VALUE;
+        attemptsLeft = Integer.MAX_VALUE;
         askNanos = Math.min(askNanos, nanos);
     }
 
     /** This node asks for its route a few times only, because earlier releases neither send nor relay its pull peers. */
-void askForPullPeers(long nowNanos) {
-if (askNanos == TreeProtocol.NEVER) { askNanos = nowNanos; attemptsLeft = PULL_PEER_ATTEMPTS; }
-}
+    void askForPullPeers(long nowNanos) {
+        if (askNanos == TreeProtocol.NEVER) {
+            askNanos = nowNanos;
+            attemptsLeft = PULL_PEER_ATTEMPTS;
+        }
+    }
 
-/** This node has a route and needs no other. */
+    /** This node has a route and needs no other. */
     void satisfied() {
         askNanos = TreeProtocol.NEVER;
         retryNanos = RETRY.firstNanos();

@@ -49,8 +49,8 @@ final class TransferRecord {
     /** Whether this node pulls, and therefore also dials its {@link Routing#pullPeers}. */
     boolean pulls;
 
-/** The latest that it has learnt. A new route has none, and must not end their links. */
-List<Routing.Peer> pullPeers = List.of();
+    /** The latest that it has learnt. A new route has none, and must not end their links. */
+    List<Routing.Peer> pullPeers = List.of();
 
     /** Those that were such and could not be reached when it was last tried. */
     final TreeSet<NodeId> lostUpstreams = new TreeSet<>();

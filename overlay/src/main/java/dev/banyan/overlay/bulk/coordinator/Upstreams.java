@@ -182,15 +182,20 @@ final class Upstreams {
             upstream.filter(backup -> !parents.contains(backup) && !routing.isChild(backup))
                     .ifPresent(backup -> dial(transfer, routing, backup));
         }
-        Optional<List<Routing.Peer>> pullPeers = transfer.pulls ? routing.pullPeers(transfer.header) : Optional.of(List.of());
-transfer.pullPeers = pullPeers.orElse(transfer.pullPeers);
-for (Routing.Peer peer : transfer.pullPeers) {
+        Optional<List<Routing.Peer>> pullPeers =
+                transfer.pulls ? routing.pullPeers(transfer.header) : Optional.of(List.of());
+        transfer.pullPeers = pullPeers.orElse(transfer.pullPeers);
+        for (Routing.Peer peer : transfer.pullPeers) {
             if (!transfer.avoidedUpstreams.contains(peer.node())
                     && !peer.node().name().equals(neighbourhood.self.name())) {
                 transfer.plannedParents.put(peer.node(), peer.dataAddress());
             }
         }
-        if (transfer.upstreams.contains(Optional.<NodeId>empty()) ) { transfer.routes.askAt(nowNanos); } else if (pullPeers.isEmpty() && transfer.pullPeers.isEmpty()) { transfer.routes.askForPullPeers(nowNanos); }
+        if (transfer.upstreams.contains(Optional.<NodeId>empty())) {
+            transfer.routes.askAt(nowNanos);
+        } else if (pullPeers.isEmpty() && transfer.pullPeers.isEmpty()) {
+            transfer.routes.askForPullPeers(nowNanos);
+        }
     }
 
     /** A plan may still name an earlier incarnation of this node. */

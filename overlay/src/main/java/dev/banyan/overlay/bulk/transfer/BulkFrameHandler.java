@@ -104,8 +104,8 @@ final class BulkFrameHandler {
         public Optional<String> status(BulkFrame.Status frame) {
             // The two ends can disagree on whether they are in the same site.
             link.status = link.sharesLoad ? frame : BulkFrame.Status.quiet(frame.lossy());
-link.hasSeenPulls |= link.isPulling();
-link.hasServed |= link.status.serves();
+            link.hasSeenPulls |= link.isPulling();
+            link.hasServed |= link.status.serves();
             return Optional.empty();
         }
 

@@ -34,11 +34,11 @@ final class BulkPeer {
     boolean sharesLoad;
 
     /** Whether either end has pulled, so that the peer has stated whether it serves; and whether it ever has. */
-boolean hasSeenPulls;
+    boolean hasSeenPulls;
 
-boolean hasServed;
+    boolean hasServed;
 
-/** Whether the peer is asked to dial {@link ParallelLinks}. */
+    /** Whether the peer is asked to dial {@link ParallelLinks}. */
     boolean lossy;
 
     BulkFrame.Status status = BulkFrame.Status.NONE;
@@ -134,9 +134,11 @@ boolean hasServed;
     }
 
     /** Whether the peer is known to relay nothing, so that it is only a last resort. */
-boolean isLeaf() { return hasSeenPulls && !hasServed && !toSource && !pureRelay; }
+    boolean isLeaf() {
+        return hasSeenPulls && !hasServed && !toSource && !pureRelay;
+    }
 
-/** Whether the peer pulls any stripe. */
+    /** Whether the peer pulls any stripe. */
     boolean isPulling() {
         return !status.pulled().isEmpty();
     }

@@ -80,17 +80,19 @@ final class Credit {
     }
 
     /** The part of the window that pulls may use: what is free, less what the upstreams and a dealing source are yet to be granted. */
-long pullableBytes() {
-long bytes = state.freeBytes();
-for (BulkPeer link : state.links.values()) {
-int stripes = state.stripesFrom(link).size();
-long share = stripes == 0 && state.isDealer(link) ? state.windowBytes() / 4 : state.windowBytes() / 4 * 3 / state.stripeCount() * stripes;
-bytes -= Math.max(0, share - link.creditBytes());
-}
-return bytes;
-}
+    long pullableBytes() {
+        long bytes = state.freeBytes();
+        for (BulkPeer link : state.links.values()) {
+            int stripes = state.stripesFrom(link).size();
+            long share = stripes == 0 && state.isDealer(link)
+                    ? state.windowBytes() / 4
+                    : state.windowBytes() / 4 * 3 / state.stripeCount() * stripes;
+            bytes -= Math.max(0, share - link.creditBytes());
+        }
+        return bytes;
+    }
 
-private void updateDealer(BulkPeer source) {
+    private void updateDealer(BulkPeer source) {
         long share = state.windowBytes() / 4;
         long extension = Math.min(share - source.creditBytes(), state.freeBytes());
         if (extension >= Math.max(state.header.chunkBytes(), share / 4)) {

@@ -12,7 +12,7 @@ import java.util.BitSet;
 final class FreshChunks {
     private static final int PUSHED_SOON_CHUNKS = 16;
 
-private final TransferState state;
+    private final TransferState state;
     private final BitSet fresh = new BitSet();
     private boolean dealing;
     private boolean hasCompleteCopy;
@@ -66,6 +66,10 @@ private final TransferState state;
         return fresh.get(index);
     }
 
+    boolean isEmpty() {
+        return fresh.isEmpty();
+    }
+
     int count() {
         return fresh.cardinality();
     }
@@ -115,11 +119,15 @@ private final TransferState state;
     }
 
     /** Whether a relay that still follows the plan is about to be sent the chunk. */
-private boolean isPushed(int index) {
-for (BulkPeer link : state.links.values()) {
-Downstream pushed = link.downstream;
-if (pushed.pushes(index) && isRelay(link) && link.isUsable() && pushed.maySend(state.header.chunkLength(index))
-&& index - pushed.firstToPush() < PUSHED_SOON_CHUNKS * pushed.stripes().count()) {
+    private boolean isPushed(int index) {
+        for (BulkPeer link : state.links.values()) {
+            Downstream pushed = link.downstream;
+            if (pushed.pushes(index)
+                    && isRelay(link)
+                    && link.isUsable()
+                    && pushed.maySend(state.header.chunkLength(index))
+                    && index - pushed.firstToPush()
+                            < PUSHED_SOON_CHUNKS * pushed.stripes().count()) {
                 return true;
             }
         }

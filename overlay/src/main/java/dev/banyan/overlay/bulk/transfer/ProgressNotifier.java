@@ -105,7 +105,7 @@ final class ProgressNotifier {
      */
     private static BitSet due(TransferState state, BulkPeer link) {
         // A peer that is about to pull must know what it can pull.
-if (link.news.isEmpty() || !link.downstream.isOn() || link.toldStatus.lagging()) {
+        if (link.news.isEmpty() || !link.downstream.isOn() || link.toldStatus.lagging()) {
             return link.news;
         }
         BitSet due = new BitSet();

@@ -10,7 +10,7 @@ final class PullWindow {
 
     private static final int SIZE_FIRST = 2;
 
-/** The window does not grow for this long after a decline. */
+    /** The window does not grow for this long after a decline. */
     private static final long HOLD_NANOS = 1_000_000_000;
 
     /** When each chunk was pulled, oldest first. */
@@ -20,8 +20,8 @@ final class PullWindow {
     long latencyNanos;
 
     private int size = SIZE_FIRST;
-private int pushedCount;
-private long pushedUntilNanos = Long.MIN_VALUE;
+    private int pushedCount;
+    private long pushedUntilNanos = Long.MIN_VALUE;
     private long growsNanos = Long.MIN_VALUE;
 
     int room() {
@@ -29,13 +29,17 @@ private long pushedUntilNanos = Long.MIN_VALUE;
     }
 
     /** When the oldest outstanding chunk was pulled; {@link Long#MAX_VALUE} if there is none. */
-long oldestNanos() { return outstanding.isEmpty() ? Long.MAX_VALUE : outstanding.values().iterator().next(); }
+    long oldestNanos() {
+        return outstanding.isEmpty()
+                ? Long.MAX_VALUE
+                : outstanding.values().iterator().next();
+    }
 
     /** Records a chunk, and returns whether it was pulled. */
     boolean delivered(int index, long nowNanos) {
         Long sinceNanos = outstanding.isEmpty() ? null : outstanding.remove(index);
         if (sinceNanos == null) {
-pushed(nowNanos);
+            pushed(nowNanos);
             return false;
         }
         latencyNanos += (nowNanos - sinceNanos - latencyNanos) / (latencyNanos == 0 ? 1 : 4);
@@ -46,23 +50,25 @@ pushed(nowNanos);
     }
 
     /** The first window covers what the link has pushed in one queueing time, so that a long path does not start slowly again. */
-private void pushed(long nowNanos) {
-if (latencyNanos == 0 && outstanding.isEmpty()) {
-if (nowNanos >= pushedUntilNanos) {
-size = Math.max(SIZE_FIRST, pushedCount);
-pushedCount = 0;
-pushedUntilNanos = nowNanos + SpareCapacity.QUEUE_NANOS;
-}
-pushedCount = Math.min(SIZE_MAX, pushedCount + 1);
-size = Math.max(size, pushedCount);
-}
-}
+    private void pushed(long nowNanos) {
+        if (latencyNanos == 0 && outstanding.isEmpty()) {
+            if (nowNanos >= pushedUntilNanos) {
+                size = Math.max(SIZE_FIRST, pushedCount);
+                pushedCount = 0;
+                pushedUntilNanos = nowNanos + SpareCapacity.QUEUE_NANOS;
+            }
+            pushedCount = Math.min(SIZE_MAX, pushedCount + 1);
+            size = Math.max(size, pushedCount);
+        }
+    }
 
-/** Records a decline, and returns whether the chunk was outstanding. */
+    /** Records a decline, and returns whether the chunk was outstanding. */
     boolean declined(int index, long nowNanos) {
-        if (outstanding.remove(index) == null) { return false; }
-size = Math.max(1, size - 1);
-growsNanos = nowNanos + HOLD_NANOS;
-return true;
+        if (outstanding.remove(index) == null) {
+            return false;
+        }
+        size = Math.max(1, size - 1);
+        growsNanos = nowNanos + HOLD_NANOS;
+        return true;
     }
 }

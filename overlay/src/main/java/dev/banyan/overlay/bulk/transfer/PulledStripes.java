@@ -1,10 +1,10 @@
 package dev.banyan.overlay.bulk.transfer;
 
-import java.util.BitSet;
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.time.Duration;
+import java.util.BitSet;
 
 /**
  * Decides which stripes this node pulls instead of having them pushed. A stripe is pulled once its upstream reports that it lags, or pulls it too. If
@@ -43,7 +43,7 @@ final class PulledStripes {
     void received(int index) {
         if (stripes.has(index)) {
             progressNanos = state.nowNanos;
-pauseNanos = state.nowNanos - pauseNanos > resumesNanos ? 0 : pauseNanos;
+            pauseNanos = state.nowNanos - pauseNanos > resumesNanos ? 0 : pauseNanos;
         }
     }
 
@@ -71,20 +71,20 @@ pauseNanos = state.nowNanos - pauseNanos > resumesNanos ? 0 : pauseNanos;
     }
 
     private void stalled() {
-BitSet lacking = state.ofStripes(state.chunks.lacking(), stripes);
-boolean exists = state.header.kind().isCompleteAtStart();
-for (BulkPeer link : state.links.values()) {
-exists |= link.offersOf(lacking) > 0;
-if (link.pulls.oldestNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
-state.close(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
-}
-}
-// A source that waits for its input is no reason for a longer pause.
-pauseNanos = PAUSE.nextNanos(exists ? pauseNanos : 0);
-resumesNanos = state.nowNanos + pauseNanos;
-}
+        BitSet lacking = state.ofStripes(state.chunks.lacking(), stripes);
+        boolean exists = state.header.kind().isCompleteAtStart();
+        for (BulkPeer link : state.links.values()) {
+            exists |= link.offersOf(lacking) > 0;
+            if (link.pulls.oldestNanos() <= state.nowNanos - OUTSTANDING_STALL_NANOS) {
+                state.close(link, TransferEffect.CloseCause.STALLED, link.peer + " does not respond to pulls");
+            }
+        }
+        // A source that waits for its input is no reason for a longer pause.
+        pauseNanos = PAUSE.nextNanos(exists ? pauseNanos : 0);
+        resumesNanos = state.nowNanos + pauseNanos;
+    }
 
-private boolean hasStatus() {
+    private boolean hasStatus() {
         for (BulkPeer link : state.links.values()) {
             if (link.status.lagging() || link.isPulling()) {
                 return true;

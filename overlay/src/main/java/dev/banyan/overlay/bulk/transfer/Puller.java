@@ -21,9 +21,9 @@ final class Puller {
     private static final long LATE_NANOS = SpareCapacity.QUEUE_NANOS + SendLoad.PERIOD_NANOS;
 
     /** Before the end of the transfer, a pull is repeated only if it is this many times later. */
-private static final int STUCK_FACTOR = 16;
+    private static final int STUCK_FACTOR = 16;
 
-/** The longest wait for the chunks that a stopped upstream still has in flight. */
+    /** The longest wait for the chunks that a stopped upstream still has in flight. */
     private static final long DRAIN_NANOS = 1_000_000_000;
 
     private final TransferState state;
@@ -92,7 +92,7 @@ private static final int STUCK_FACTOR = 16;
             return;
         }
         boolean isNewPeriod = state.nowNanos >= periodEndsNanos;
-if (isNewPeriod) {
+        if (isNewPeriod) {
             periodEndsNanos = state.nowNanos + SendLoad.PERIOD_NANOS;
             source.endPeriod();
         }
@@ -106,18 +106,21 @@ if (isNewPeriod) {
         holders.sort(Comparator.comparing((BulkPeer link) -> link.toSource)
                 .thenComparingLong(link -> link.pulls.latencyNanos));
         long freeCount = holders.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
-// No single peer can tie up the window.
-long linkCountMax = state.windowBytes() / 2 / state.header.chunkBytes();
-for (BulkPeer link : holders) {
-int room = (int) Math.min(Math.min(link.pulls.room(), linkCountMax - link.pulls.outstanding.size()), freeCount);
-if (room <= 0) { continue; }
+        // No single peer can tie up the window.
+        long linkCountMax = state.windowBytes() / 2 / state.header.chunkBytes();
+        for (BulkPeer link : holders) {
+            int room = (int)
+                    Math.min(Math.min(link.pulls.room(), linkCountMax - link.pulls.outstanding.size()), freeCount);
+            if (room <= 0) {
+                continue;
+            }
             BitSet offered = link.toSource ? source.select(link, settled(link)) : link.offered(settled(link));
             // A chunk is wanted again if it was pulled elsewhere, and declined, while this link was silent.
             link.pulls.outstanding.keySet().forEach(offered::clear);
             List<Integer> indexes = rarest(offered, room);
             indexes = indexes.isEmpty() ? late(link, isEnd ? 1 : STUCK_FACTOR) : indexes;
-freeCount -= indexes.size();
-pull(link, indexes);
+            freeCount -= indexes.size();
+            pull(link, indexes);
         }
     }
 
@@ -126,10 +129,11 @@ pull(link, indexes);
     }
 
     /** The wanted chunks, without the stripes of which pushed chunks may still arrive from another peer. */
-private BitSet settled(BulkPeer holder) {
+    private BitSet settled(BulkPeer holder) {
         BitSet chunks = wanted;
         for (BulkPeer link : state.links.values()) {
-            if (link != holder && (link.stopsDue > 0 || link.receivedBytes < link.settledBytes)
+            if (link != holder
+                    && (link.stopsDue > 0 || link.receivedBytes < link.settledBytes)
                     && state.nowNanos - link.stoppedNanos < DRAIN_NANOS) {
                 chunks = (BitSet) chunks.clone();
                 chunks.andNot(state.ofStripes(chunks, link.stoppedStripes));
@@ -179,8 +183,10 @@ private BitSet settled(BulkPeer holder) {
         }
         long beforeNanos = state.nowNanos - factor * Math.max(LATE_NANOS, 2 * idle.pulls.latencyNanos);
         for (BulkPeer link : state.links.values()) {
-            if (link.pulls.oldestNanos() > beforeNanos) { continue; }
-for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
+            if (link.pulls.oldestNanos() > beforeNanos) {
+                continue;
+            }
+            for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
                 int index = pull.getKey();
                 if (pull.getValue() <= beforeNanos
                         && !repeated.get(index)

@@ -155,7 +155,11 @@ final class Repairs {
                 return;
             }
             boolean tried = endGame.isLate(index, link.number) || link.wrong.get(index);
-            if (tried || !link.isUsable() || link.isLeaf() || !link.offers(index) || !state.border.allows(state.stripeOf(index), link)) {
+            if (tried
+                    || !link.isUsable()
+                    || link.isLeaf()
+                    || !link.offers(index)
+                    || !state.border.allows(state.stripeOf(index), link)) {
                 continue;
             }
             if (link.stopsDue > 0 || state.chunks.isAsked(link.number)) {
@@ -244,7 +248,8 @@ final class Repairs {
         state.chunks.asked().values().forEach(asked -> open.merge(asked.link(), 1, Integer::sum));
         List<BulkPeer> order = new ArrayList<>(state.links.values());
         order.sort(Comparator.comparing((BulkPeer link) -> state.atFault.contains(link.peer))
-                .thenComparing(BulkPeer::isLeaf).thenComparing(link -> link.remote)
+                .thenComparing(BulkPeer::isLeaf)
+                .thenComparing(link -> link.remote)
                 .thenComparing(state::leadsToSource)
                 .thenComparing(link -> open.getOrDefault(link.number, 0)));
         return order;

@@ -21,9 +21,9 @@ final class SendLoad {
     private static final int BUSY_LAG_PERIODS = 20;
 
     /** One more link may be busy for each such unit, or smaller chunk, that leaves per period. That is 1 Mbit/s. */
-private static final int UNIT_BYTES = 32 << 10;
+    private static final int UNIT_BYTES = 32 << 10;
 
-/** A link that takes longer than this for a unit may be stuck, and no longer keeps others from starting a chunk. */
+    /** A link that takes longer than this for a unit may be stuck, and no longer keeps others from starting a chunk. */
     private static final long TURN_NANOS = 1_000_000_000;
 
     private static final int BUSY_LINKS_MIN = 2;
@@ -35,7 +35,7 @@ private static final int UNIT_BYTES = 32 << 10;
     private long periodEndsNanos = TreeProtocol.NEVER;
     private int idlePeriods;
     private double peakChunksPerPeriod;
-private double unitsPerPeriod;
+    private double unitsPerPeriod;
     private int limitedHistory;
     private boolean saturated;
     private boolean backlogged;
@@ -68,14 +68,17 @@ private double unitsPerPeriod;
      */
     boolean allowsAnotherLink() {
         int free = BUSY_LINKS_MIN + (int) unitsPerPeriod;
-for (BulkPeer link : state.links.values()) {
-boolean hasTurn = link.downstream.unsentCount() > 0 && state.nowNanos - link.load.sinceNanos < TURN_NANOS * unitsPerChunk();
-free -= hasTurn && !link.lossy ? 1 : 0;
-}
-return free > 0;
-}
+        for (BulkPeer link : state.links.values()) {
+            boolean hasTurn = link.downstream.unsentCount() > 0
+                    && state.nowNanos - link.load.sinceNanos < TURN_NANOS * unitsPerChunk();
+            free -= hasTurn && !link.lossy ? 1 : 0;
+        }
+        return free > 0;
+    }
 
-private int unitsPerChunk() { return Math.max(1, state.header.chunkBytes() / UNIT_BYTES); }
+    private int unitsPerChunk() {
+        return Math.max(1, state.header.chunkBytes() / UNIT_BYTES);
+    }
 
     /** Whether the stripes that this node pushes on the link have fallen behind. */
     boolean lags(BulkPeer link) {
@@ -104,19 +107,19 @@ private int unitsPerChunk() { return Math.max(1, state.header.chunkBytes() / UNI
                 : BulkFrame.Status.quiet(link.lossy);
         if (status != link.toldStatus && !status.equals(link.toldStatus)) {
             link.toldStatus = status;
-link.hasSeenPulls |= !status.pulled().isEmpty();
-state.send(link, status);
+            link.hasSeenPulls |= !status.pulled().isEmpty();
+            state.send(link, status);
         }
     }
 
     private void endPeriod() {
         double chunks = 0;
         int limitedCount = 0;
-int sentCount = 0;
+        int sentCount = 0;
         for (BulkPeer link : state.links.values()) {
             limitedCount += link.load.limitedHistory & 1;
             sentCount += link.load.sentCount;
-link.load.endPeriod();
+            link.load.endPeriod();
             link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
             link.load.peerChunkCount = link.peerHas.cardinality();
             chunks += link.load.chunksPerPeriod;
@@ -126,13 +129,15 @@ link.load.endPeriod();
             }
         }
         // Large chunks finish rarely, so their average spans more periods.
-unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
-peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
+        unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
+        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
         // A single limited link that carries much less than this node has sent before leads to a slow peer.
         boolean limited = limitedCount > 1 || (limitedCount == 1 && 2 * chunks >= peakChunksPerPeriod);
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
         saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
-        backlogged = !state.isSource && state.fresh.count() > 2 + 2 * chunks;
+        // Several peers pull each fresh chunk, so a full uplink clears only a fraction of what it sends.
+        double clearedSoon = saturated && !state.puller.stripes().isEmpty() ? chunks / 2 : 2 * chunks;
+        backlogged = !state.isSource && state.fresh.count() > 2 + clearedSoon;
         periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;
     }
 

@@ -75,11 +75,19 @@ final class SpareCapacity {
     }
 
     private int rank(BulkPeer link) {
-        boolean isFresh = link.pullQueue.isEmpty() ? !link.status.backlogged() : state.fresh.has(oldestPull(link));
+        boolean isFresh = link.pullQueue.isEmpty() ? !link.status.backlogged() : state.fresh.has(nextPull(link));
         return (isFresh && link.serves() ? 0 : 2) + (link.status.saturated() || !link.serves() ? 1 : 0);
     }
 
-    private static int oldestPull(BulkPeer link) {
+    /** The oldest pull, but a fresh chunk first. */
+    private int nextPull(BulkPeer link) {
+        if (!state.fresh.isEmpty()) {
+            for (int index : link.pullQueue.keySet()) {
+                if (state.fresh.has(index)) {
+                    return index;
+                }
+            }
+        }
         return link.pullQueue.keySet().iterator().next();
     }
 
@@ -115,7 +123,7 @@ final class SpareCapacity {
 
     private boolean sendNext(BulkPeer link) {
         boolean isPull = !link.pullQueue.isEmpty();
-        int index = isPull ? oldestPull(link) : state.fresh.next(link);
+        int index = isPull ? nextPull(link) : state.fresh.next(link);
         if (index < 0 || (isPull && !state.serves(link))) {
             return false;
         }

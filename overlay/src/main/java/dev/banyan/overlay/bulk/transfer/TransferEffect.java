@@ -200,8 +200,8 @@ public sealed interface TransferEffect {
         BAD_CHUNKS,
         /** This node has as many links of the transfer as {@code link-limit} allows. */
         TOO_MANY_LINKS,
-/** Pulls that the peer has not answered occupy the window. */
-STALLED,
+        /** Pulls that the peer has not answered occupy the window. */
+        STALLED,
         /** The transfer is over at this node. */
         TRANSFER_OVER;
 

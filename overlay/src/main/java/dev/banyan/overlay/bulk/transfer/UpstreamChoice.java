@@ -523,9 +523,11 @@ final class UpstreamChoice {
     }
 
     /** A member that relays nothing is spared as long as the source is. */
-boolean isSparedLeaf(int stripe, BulkPeer link) { return link.isLeaf() && sparesSource(stripe); }
+    boolean isSparedLeaf(int stripe, BulkPeer link) {
+        return link.isLeaf() && sparesSource(stripe);
+    }
 
-/** Whether the peer is in another site, and has nothing to give or may not be used yet. */
+    /** Whether the peer is in another site, and has nothing to give or may not be used yet. */
     private boolean isBeyondBorder(int stripe, BulkPeer link) {
         return link.remote
                 && state.header.isPlanned()

@@ -74,13 +74,15 @@ class PullTest {
     }
 
     @Test
-void aPeerThatNeverRespondsToPullsLosesItsLink() {
-beginToPull(map(0));
+    void aPeerThatNeverRespondsToPullsLosesItsLink() {
+        beginToPull(map(0));
 
-assertThat(node.after(30_000).closed()).extracting(TransferEffect.CloseLink::link).containsExactly(OTHER);
-}
+        assertThat(node.after(30_000).closed())
+                .extracting(TransferEffect.CloseLink::link)
+                .containsExactly(OTHER);
+    }
 
-@Test
+    @Test
     void aSlowLinkGetsOnePulledChunkAndTheRestIsDeclined() {
         open(UP, "p", false, map());
         open(DOWN, "c", false, map());
