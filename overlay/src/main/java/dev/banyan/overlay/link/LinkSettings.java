@@ -129,7 +129,7 @@ public record LinkSettings(
     }
 
     private static Optional<String> congestionControl(Section section) {
-        String name = section.text("congestion-control");
+        String name = section.text("congestion-control", "bbr");
         if (!name.matches("[a-z0-9_-]{1,15}")) {
             throw section.bad(
                     "congestion-control",

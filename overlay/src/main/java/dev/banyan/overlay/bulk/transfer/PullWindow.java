@@ -67,7 +67,7 @@ final class PullWindow {
         if (outstanding.remove(index) == null) {
             return false;
         }
-        size = Math.max(1, size - 1);
+        size = Math.max(1, Math.min(size - 1, outstanding.size() + 1));
         growsNanos = nowNanos + HOLD_NANOS;
         return true;
     }

@@ -103,8 +103,7 @@ final class Puller {
                 holders.add(link);
             }
         }
-        holders.sort(Comparator.comparing((BulkPeer link) -> link.toSource)
-                .thenComparingLong(link -> link.pulls.latencyNanos));
+        holders.sort(Comparator.comparingLong(link -> link.pulls.latencyNanos));
         long freeCount = holders.isEmpty() ? 0 : credit.pullableBytes() / state.header.chunkBytes();
         // No single peer can tie up the window.
         long linkCountMax = state.windowBytes() / 2 / state.header.chunkBytes();

@@ -105,7 +105,7 @@ final class SendLoad {
         BulkFrame.Status status = matters && link.sharesLoad
                 ? new BulkFrame.Status(pulled, state.serves(link), lagging, saturated, holdsUpSource, link.lossy)
                 : BulkFrame.Status.quiet(link.lossy);
-        if (status != link.toldStatus && !status.equals(link.toldStatus)) {
+        if ( !status.equals(link.toldStatus)) {
             link.toldStatus = status;
             link.hasSeenPulls |= !status.pulled().isEmpty();
             state.send(link, status);

@@ -5,16 +5,21 @@ import java.util.BitSet;
 /** Decides what a member may pull from the source: only what the other holders have failed to supply because their uplinks are full. */
 final class SourceDemand {
     /** The other holders get this many periods for a chunk, and for the whole backlog, before the source helps. */
-    private static final int PERIODS = 4;
+    private static final int PERIODS = 3;
 
-    private final TransferState state;
+    /** While they deliver at their usual pace, they get this many for the backlog, which may be only the depth of the trees. */
+private static final int STEADY_PERIODS = 10;
+
+private final TransferState state;
 
     /** The end of the source's chunks in each of the latest periods, oldest first. It grows while the source reads a pipe or downloads. */
     private final int[] ends = new int[PERIODS];
 
     private int receivedCount;
     private double chunksPerPeriod;
-    private boolean behind;
+    private double usualChunksPerPeriod;
+private int periodCount;
+private boolean behind;
 
     SourceDemand(TransferState state) {
         this.state = state;
@@ -26,7 +31,11 @@ final class SourceDemand {
 
     /** Call every {@link SendLoad#PERIOD_NANOS}. */
     void endPeriod() {
-        chunksPerPeriod = (chunksPerPeriod + receivedCount) / 2;
+        // The first count covers all that was pushed.
+if (periodCount++ > 0) {
+chunksPerPeriod += (receivedCount - chunksPerPeriod) / Math.min(2, periodCount - 1);
+usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
+}
         receivedCount = 0;
         System.arraycopy(ends, 1, ends, 0, PERIODS - 1);
         boolean serves = false;
@@ -37,7 +46,8 @@ final class SourceDemand {
             }
         }
         int backlog = ends[0] - state.chunks.inHand().get(0, ends[0]).cardinality();
-        behind = serves && backlog > (behind ? 0 : PERIODS * chunksPerPeriod);
+        int periods = 2 * chunksPerPeriod < usualChunksPerPeriod ? PERIODS : STEADY_PERIODS;
+behind = serves && backlog > (behind ? 0 : periods * chunksPerPeriod);
     }
 
     /** Whether the source is idle while this node has a backlog. */

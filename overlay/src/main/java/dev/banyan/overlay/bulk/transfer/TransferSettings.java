@@ -45,7 +45,7 @@ public record TransferSettings(
 
     /** Reads {@code banyan.bulk}; errors name the full key. */
     public static TransferSettings from(Section bulk) {
-        double sourceCopiesMax = bulk.doubleBetween(0, 1_000_000, "max-source-copies");
+        double sourceCopiesMax = bulk.doubleBetween(0, 1_000_000, "max-source-copies", 0);
         if (sourceCopiesMax > 0 && sourceCopiesMax < 1) {
             throw bulk.bad("max-source-copies", "must be at least 1, or 0 for no limit, was " + sourceCopiesMax);
         }
