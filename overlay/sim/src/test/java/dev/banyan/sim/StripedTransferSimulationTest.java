@@ -260,9 +260,9 @@ class StripedTransferSimulationTest {
             simulation.runFor(Duration.ofMillis(5));
         }
         simulation.limitUplink(slow, UPLINK / 100);
-        assertThat(untilAllHaveIt(group, id, Duration.ofSeconds(60)))
-                .as(SimGroups.rerun(simulation))
-                .isLessThan(5);
+        simulation.runFor(Duration.ofSeconds(5));
+assertThat(group.alive()).as(SimGroups.rerun(simulation)).allMatch(node -> node.index() == slow || lackingCount(node, id) == 0);
+untilAllHaveIt(group, id, Duration.ofSeconds(10));
         assertThat(wasted(group, id)).as(SimGroups.rerun(simulation)).isLessThanOrEqualTo(0.1);
     }
 

@@ -6,6 +6,11 @@ final class LinkLoad {
     /** A link that takes this many times longer for a chunk than another is limited by its own path, not by their common uplink. */
     private static final int MUCH_SLOWER = 3;
 
+private static final int BURST_COUNT_MAX = 8;
+
+/** A burst extends a pause to at most this time. */
+private static final long PAUSE_NANOS = 2_000_000_000;
+
     /** The moving average of the chunks per {@link SendLoad#PERIOD_NANOS}. */
     double chunksPerPeriod;
 
@@ -26,7 +31,17 @@ final class LinkLoad {
 
     private long chunkNanos;
 
-    void sent(long nowNanos) {
+/** The chunks since the last pause. The send buffer takes the first ones at once, but they occupy the uplink like the others. */
+private int burstCount;
+
+    /** The link was idle, and begins a chunk. */
+void resumed(long nowNanos) {
+burstCount = nowNanos - sinceNanos > chunkNanos ? 0 : burstCount;
+sinceNanos = nowNanos;
+}
+
+void sent(long nowNanos) {
+burstCount = Math.min(BURST_COUNT_MAX, burstCount + 1);
         sentCount++;
         chunkNanos = (chunkNanos + nowNanos - sinceNanos) / 2;
         sinceNanos = nowNanos;
@@ -53,7 +68,7 @@ final class LinkLoad {
      * if the uplink has room for both.
      */
     boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
-        return nowNanos - sinceNanos < weight * chunkNanos
+        return nowNanos - sinceNanos < Math.min(weight * chunkNanos * burstCount, Math.max(PAUSE_NANOS, weight * chunkNanos))
                 && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
     }
 }

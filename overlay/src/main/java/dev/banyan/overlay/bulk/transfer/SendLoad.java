@@ -47,7 +47,7 @@ final class SendLoad {
     /** A chunk is about to be handed to the link. */
     void sending(BulkPeer link) {
         if (link.downstream.unsentCount() == 0) {
-            link.load.sinceNanos = state.nowNanos;
+            link.load.resumed(state.nowNanos);
         }
         idlePeriods = 0;
         if (link.takesStatus && periodEndsNanos == TreeProtocol.NEVER) {
