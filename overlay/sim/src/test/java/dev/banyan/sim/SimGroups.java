@@ -219,12 +219,12 @@ final class SimGroups {
     }
 
     /** As {@link #withNice}, where the source sends further copies only for repairs. */
-static SimGroup withOneSourceCopy(long seed, int fanOut) {
-Config config = CONFIG.withValue("banyan.bulk.max-source-copies", ConfigValueFactory.fromAnyRef(1));
-return withNice(seed, SimGroupSettings.from(Section.at(config, "banyan"), fanOut), CALLER.getCallerClass());
-}
+    static SimGroup withOneSourceCopy(long seed, int fanOut) {
+        Config config = CONFIG.withValue("banyan.bulk.max-source-copies", ConfigValueFactory.fromAnyRef(1));
+        return withNice(seed, SimGroupSettings.from(Section.at(config, "banyan"), fanOut), CALLER.getCallerClass());
+    }
 
-/** As {@link #withNice}, where finished transfers are offered for so long. */
+    /** As {@link #withNice}, where finished transfers are offered for so long. */
     static SimGroup keeping(long seed, int fanOut, Duration keep) {
         Config config = CONFIG.withValue("banyan.bulk.keep", ConfigValueFactory.fromAnyRef(keep.toMillis() + "ms"));
         return withNice(seed, SimGroupSettings.from(Section.at(config, "banyan"), fanOut), CALLER.getCallerClass());

@@ -197,7 +197,8 @@ class StripedTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void anEdgeNodeThatPausesForTwoSecondsCostsTheSourceNoExtraStripe(long seed) {
-        SimGroup group = SimGroups.withOneSourceCopy(seed, 4); group.useEdgeNodes(List.of(0));
+        SimGroup group = SimGroups.withOneSourceCopy(seed, 4);
+        group.useEdgeNodes(List.of(0));
         pauseARelay(group, seed);
     }
 
@@ -243,8 +244,8 @@ class StripedTransferSimulationTest {
                         .max()
                         .orElseThrow()
                 / 1e9;
-        // Six send to eight, and all waits for round trips; with slow members inside it takes four times the bound.
-        assertThat(last).as(SimGroups.rerun(group.simulation())).isLessThan(8.0 / 6 * bound + 1.5);
+        // Six send to eight, after the round trips and the detection of the lag. The plan alone takes four bounds.
+        assertThat(last).as(SimGroups.rerun(group.simulation())).isLessThan(8.0 / 6 * bound + 2);
         assertThat(wasted(group, id)).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.05);
     }
 
@@ -261,8 +262,10 @@ class StripedTransferSimulationTest {
         }
         simulation.limitUplink(slow, UPLINK / 100);
         simulation.runFor(Duration.ofSeconds(5));
-assertThat(group.alive()).as(SimGroups.rerun(simulation)).allMatch(node -> node.index() == slow || lackingCount(node, id) == 0);
-untilAllHaveIt(group, id, Duration.ofSeconds(10));
+        assertThat(group.alive())
+                .as(SimGroups.rerun(simulation))
+                .allMatch(node -> node.index() == slow || lackingCount(node, id) == 0);
+        untilAllHaveIt(group, id, Duration.ofSeconds(10));
         assertThat(wasted(group, id)).as(SimGroups.rerun(simulation)).isLessThanOrEqualTo(0.1);
     }
 

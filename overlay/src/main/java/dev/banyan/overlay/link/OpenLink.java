@@ -454,6 +454,9 @@ final class OpenLink implements Link, Stage {
 
     private void sendOwn(ByteBuf whole) {
         long total = unsent.addAndGet(whole.readableBytes());
+        if (total >= roomBytes()) {
+            owesDrained = true;
+        }
         outbound.write(whole);
         if (total > hardLimitBytes) {
             fault(LinkReason.PEER_DOES_NOT_READ, total + " bytes unsent; at most " + hardLimitBytes + " are allowed");

@@ -29,7 +29,7 @@ final class SendAhead {
     }
 
     long limitBytes() {
-        return limitBytes;
+        return aheadNanos == 0 ? quickBytes : limitBytes;
     }
 
     /** Reports the total bytes that the peer has acknowledged. */

@@ -36,7 +36,7 @@ final class TcpInfo {
 
     /** The queueing delay of both directions together, including delayed acknowledgements. */
     long queueNanos() {
-        return Math.max(0, rttNanos() - minRttNanos());
+        return minRttNanos() == 0 ? 0 : Math.max(0, rttNanos() - minRttNanos());
     }
 
     /** Bytes that the kernel has accepted and not yet sent. */

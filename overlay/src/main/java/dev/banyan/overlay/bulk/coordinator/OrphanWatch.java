@@ -6,7 +6,9 @@ import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.Comparator;
 import java.util.LongSummaryStatistics;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
@@ -25,6 +27,11 @@ final class OrphanWatch {
     private final long intervalNanos;
     private final long keepNanos;
 
+    /** The early recipients. Later ones copy the same incomplete content, which must not keep the transfer alive. */
+    private final Set<NodeId> counted = new TreeSet<>();
+
+    private final long admitsUntilNanos;
+
     private Optional<NodeId> standIn = Optional.empty();
     private long nextCheckNanos;
     private long progressBytes = -1;
@@ -36,6 +43,7 @@ final class OrphanWatch {
         this.results = results;
         this.intervalNanos = settings.progressInterval().toNanos();
         this.keepNanos = settings.orphanKeep().toNanos();
+        this.admitsUntilNanos = nowNanos + keepNanos;
         this.nextCheckNanos = nowNanos;
         this.progressNanos = nowNanos;
     }
@@ -56,11 +64,19 @@ final class OrphanWatch {
                 held.values().stream().mapToLong(Long::longValue).summaryStatistics();
         // If the most advanced recipient is stuck, waiting for slower ones would only delay the next supplier.
         boolean replaceable = header.kind().isRequestedCopy() && bytes.getMax() < header.fileBytes();
-        long progress = replaceable ? bytes.getMax() : bytes.getSum();
-        if (progress != progressBytes) {
-            progressBytes = progress;
+        if (nowNanos < admitsUntilNanos) {
+            counted.addAll(held.keySet());
+        }
+        long progress = replaceable
+                ? bytes.getMax()
+                : counted.stream()
+                        .mapToLong(member -> held.getOrDefault(member, 0L))
+                        .sum();
+        progress = bytes.getMax() == header.fileBytes() ? bytes.getSum() : progress;
+        if (progress > progressBytes) {
             progressNanos = nowNanos;
         }
+        progressBytes = progress;
         long stalls = (nowNanos - progressNanos) / (STALL_INTERVALS * intervalNanos + results.reportDelayNanos());
         if (!sourceGone || stalls == 0) {
             return;

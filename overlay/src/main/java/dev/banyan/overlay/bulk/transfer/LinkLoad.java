@@ -6,10 +6,10 @@ final class LinkLoad {
     /** A link that takes this many times longer for a chunk than another is limited by its own path, not by their common uplink. */
     private static final int MUCH_SLOWER = 3;
 
-private static final int BURST_COUNT_MAX = 8;
+    private static final int BURST_COUNT_MAX = 8;
 
-/** A burst extends a pause to at most this time. */
-private static final long PAUSE_NANOS = 2_000_000_000;
+    /** A burst extends a pause to at most this time. */
+    private static final long PAUSE_NANOS = 2_000_000_000;
 
     /** The moving average of the chunks per {@link SendLoad#PERIOD_NANOS}. */
     double chunksPerPeriod;
@@ -19,6 +19,9 @@ private static final long PAUSE_NANOS = 2_000_000_000;
 
     /** Whether chunks waited for the network at each of the latest checks; bit 0 is the last one. */
     int limitedHistory;
+
+    /** Likewise, whether the peer was backlogged. */
+    int backloggedHistory;
 
     /** The consecutive periods in which the link has had a backlog of pushed chunks. */
     int backlogPeriods;
@@ -31,17 +34,17 @@ private static final long PAUSE_NANOS = 2_000_000_000;
 
     private long chunkNanos;
 
-/** The chunks since the last pause. The send buffer takes the first ones at once, but they occupy the uplink like the others. */
-private int burstCount;
+    /** The chunks since the last pause. The send buffer takes the first ones at once, but they occupy the uplink like the others. */
+    private int burstCount;
 
     /** The link was idle, and begins a chunk. */
-void resumed(long nowNanos) {
-burstCount = nowNanos - sinceNanos > chunkNanos ? 0 : burstCount;
-sinceNanos = nowNanos;
-}
+    void resumed(long nowNanos) {
+        burstCount = nowNanos - sinceNanos > chunkNanos ? 0 : burstCount;
+        sinceNanos = nowNanos;
+    }
 
-void sent(long nowNanos) {
-burstCount = Math.min(BURST_COUNT_MAX, burstCount + 1);
+    void sent(long nowNanos) {
+        burstCount = Math.min(BURST_COUNT_MAX, burstCount + 1);
         sentCount++;
         chunkNanos = (chunkNanos + nowNanos - sinceNanos) / 2;
         sinceNanos = nowNanos;
@@ -68,7 +71,8 @@ burstCount = Math.min(BURST_COUNT_MAX, burstCount + 1);
      * if the uplink has room for both.
      */
     boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
-        return nowNanos - sinceNanos < Math.min(weight * chunkNanos * burstCount, Math.max(PAUSE_NANOS, weight * chunkNanos))
+        return nowNanos - sinceNanos
+                        < Math.min(weight * chunkNanos * burstCount, Math.max(PAUSE_NANOS, weight * chunkNanos))
                 && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
     }
 }

@@ -28,6 +28,9 @@ final class SendLoad {
 
     private static final int BUSY_LINKS_MIN = 2;
 
+    /** A relay is slow if it is backlogged in this many of eight periods. */
+    private static final int SLOW_RELAY_PERIODS = 5;
+
     /** The checks after which the history of an idle node is empty. */
     private static final int IDLE_PERIODS = 4;
 
@@ -39,6 +42,7 @@ final class SendLoad {
     private int limitedHistory;
     private boolean saturated;
     private boolean backlogged;
+    private boolean hasSlowRelay;
 
     SendLoad(TransferState state) {
         this.state = state;
@@ -103,9 +107,10 @@ final class SendLoad {
         boolean holdsUpSource = backlogged && state.leadsToSource(link);
         boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
         BulkFrame.Status status = matters && link.sharesLoad
-                ? new BulkFrame.Status(pulled, state.serves(link), lagging, saturated, holdsUpSource, link.lossy)
+                ? new BulkFrame.Status(
+                        pulled, state.serves(link), lagging, saturated, holdsUpSource || hasSlowRelay, link.lossy)
                 : BulkFrame.Status.quiet(link.lossy);
-        if ( !status.equals(link.toldStatus)) {
+        if (!status.equals(link.toldStatus)) {
             link.toldStatus = status;
             link.hasSeenPulls |= !status.pulled().isEmpty();
             state.send(link, status);
@@ -121,6 +126,9 @@ final class SendLoad {
             sentCount += link.load.sentCount;
             link.load.endPeriod();
             link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
+            link.load.backloggedHistory = link.load.backloggedHistory << 1 | (link.status.backlogged() ? 1 : 0);
+            hasSlowRelay |=
+                    state.isSource && Integer.bitCount(link.load.backloggedHistory & 0xff) >= SLOW_RELAY_PERIODS;
             link.load.peerChunkCount = link.peerHas.cardinality();
             chunks += link.load.chunksPerPeriod;
             if (link.downstream.unsentCount() > 0) {

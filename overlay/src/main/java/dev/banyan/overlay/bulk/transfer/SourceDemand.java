@@ -8,9 +8,9 @@ final class SourceDemand {
     private static final int PERIODS = 3;
 
     /** While they deliver at their usual pace, they get this many for the backlog, which may be only the depth of the trees. */
-private static final int STEADY_PERIODS = 10;
+    private static final int STEADY_PERIODS = 10;
 
-private final TransferState state;
+    private final TransferState state;
 
     /** The end of the source's chunks in each of the latest periods, oldest first. It grows while the source reads a pipe or downloads. */
     private final int[] ends = new int[PERIODS];
@@ -18,8 +18,8 @@ private final TransferState state;
     private int receivedCount;
     private double chunksPerPeriod;
     private double usualChunksPerPeriod;
-private int periodCount;
-private boolean behind;
+    private int periodCount;
+    private boolean behind;
 
     SourceDemand(TransferState state) {
         this.state = state;
@@ -32,22 +32,24 @@ private boolean behind;
     /** Call every {@link SendLoad#PERIOD_NANOS}. */
     void endPeriod() {
         // The first count covers all that was pushed.
-if (periodCount++ > 0) {
-chunksPerPeriod += (receivedCount - chunksPerPeriod) / Math.min(2, periodCount - 1);
-usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
-}
+        if (periodCount++ > 0) {
+            chunksPerPeriod += (receivedCount - chunksPerPeriod) / Math.min(2, periodCount - 1);
+            usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
+        }
         receivedCount = 0;
         System.arraycopy(ends, 1, ends, 0, PERIODS - 1);
         boolean serves = false;
+        boolean hasSlowRelay = false;
         for (BulkPeer link : state.links.values()) {
             if (link.toSource) {
                 ends[PERIODS - 1] = link.peerHas.length();
                 serves |= link.serves();
+                hasSlowRelay |= link.status.backlogged();
             }
         }
         int backlog = ends[0] - state.chunks.inHand().get(0, ends[0]).cardinality();
-        int periods = 2 * chunksPerPeriod < usualChunksPerPeriod ? PERIODS : STEADY_PERIODS;
-behind = serves && backlog > (behind ? 0 : periods * chunksPerPeriod);
+        int periods = hasSlowRelay || 2 * chunksPerPeriod < usualChunksPerPeriod ? PERIODS : STEADY_PERIODS;
+        behind = serves && backlog > (behind ? 0 : periods * chunksPerPeriod);
     }
 
     /** Whether the source is idle while this node has a backlog. */
