@@ -17,6 +17,9 @@ final class Puller {
     /** The rarest chunk is chosen among this many of the lowest, which keeps readers and disks roughly sequential. */
     private static final int CANDIDATES = 64;
 
+    /** This many chunks after the readable part of a download go first. */
+    private static final int READ_AHEAD = 4;
+
     /** A pull that is neither delivered nor declined after this time is late. */
     private static final long LATE_NANOS = SpareCapacity.QUEUE_NANOS + SendLoad.PERIOD_NANOS;
 
@@ -36,7 +39,7 @@ final class Puller {
     /** The chunks that have been pulled a second time. */
     private final BitSet repeated = new BitSet();
 
-    private long periodEndsNanos;
+    private long periodEndsNanos = Long.MIN_VALUE;
 
     Puller(TransferState state) {
         this.state = state;
@@ -164,6 +167,11 @@ final class Puller {
                 for (int i = 0; i < found; i++) {
                     keys[i] += link.peerHas.get(candidates[i]) ? weight << 48 : 0;
                 }
+            }
+            // Clients read a download from its start, and would otherwise wait for a common chunk until the end.
+            int urgentEnd = state.header.isOpen() ? state.chunks.inHand().nextClearBit(0) + READ_AHEAD : 0;
+            for (int i = 0; i < found && candidates[i] < urgentEnd; i++) {
+                keys[i] = candidates[i];
             }
             Arrays.sort(keys);
         }

@@ -104,7 +104,7 @@ final class SendLoad {
 
     private void report(BulkPeer link, StripeSet pulled) {
         boolean lagging = !state.isSource && lags(link);
-        boolean holdsUpSource = backlogged && state.leadsToSource(link);
+        boolean holdsUpSource = backlogged && state.leadsToSource(link) && !state.fresh.isEmpty();
         boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
         BulkFrame.Status status = matters && link.sharesLoad
                 ? new BulkFrame.Status(

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.tree.protocol.LinkRole;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -17,7 +18,7 @@ class PullTest {
             new BulkFrame.Status(StripeSet.NONE, true, false, false, false, false);
     private static final BulkFrame.Status LAGS = new BulkFrame.Status(StripeSet.NONE, true, true, true, false, false);
 
-    private final CoreProbe node = CoreProbe.striped(2, Fixtures.settings()).planned("p", "q");
+    private CoreProbe node = CoreProbe.striped(2, Fixtures.settings()).planned("p", "q");
 
     private void open(int link, String peer, boolean remote, Bitmap has) {
         node.in((core, now) -> core.linkOpened(now, link, Fixtures.node(peer), LinkRole.PARENT, remote))
@@ -56,6 +57,22 @@ class PullTest {
 
         assertThat(pulled(UP)).containsExactly(0);
         assertThat(node.chunk(UP, 0).effects(TransferEffect.Verify.class)).hasSize(1);
+    }
+
+    @Test
+    void aDownloadPullsWhatItsReaderNeedsBeforeRarerChunks() {
+        TransferHeader header = CoreProbe.HEADER.as("layer", new TransferKind.Fetched(new OriginFetch("key", 1)));
+        node = new CoreProbe(TransferCore.recovering(header, Fixtures.settings(), Optional.empty()))
+                .recovered(map(), map())
+                .planned("p", "q");
+        node.linkOpened(UP, Fixtures.node("p"), LinkRole.PARENT)
+                .frame(UP, new BulkFrame.HaveMap(map(0, 20, 22, 24), map(), true));
+        node.linkOpened(OTHER, Fixtures.node("q"), LinkRole.PARENT)
+                .frame(OTHER, new BulkFrame.HaveMap(map(0), map(), true));
+
+        node.frame(OTHER, SERVES).frame(UP, LAGS);
+
+        assertThat(pulled(UP)).hasSize(2).contains(0);
     }
 
     @Test
