@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What {@code bench distribute networks} measures.
+ * The options of {@code bench distribute networks}.
  *
  * @param tools the constructor removes repetitions and puts Banyan first
  * @param build the directory of the measured build; empty for the running one
@@ -25,7 +25,7 @@ public record NetworksOptions(
         boolean concurrent) {
     private static final int PEER_LIMIT_MAX = 100;
 
-    /** What distributes the file. */
+    /** A measured distribution system. */
     public enum Tool {
         BANYAN,
         /** The hosts with an odd index run the baseline build. */

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * What one transfer waited for on one node during about a second. Sent between nodes as CBOR, so the component names are part of the wire format.
+ * The rates and wait causes of one transfer on one node, sampled for about a second. Sent between nodes as CBOR, so the component names are part of the wire format.
  *
  * @param heldBytes the content that the node can serve
  * @param chunkBytes the resolution of all byte counts and rates; 0 in {@link #NONE}

@@ -1,7 +1,7 @@
 package dev.banyan.overlay.status;
 
 /**
- * What holds back a recipient of a running transfer.
+ * The bottleneck of one recipient in a running transfer.
  *
  * @param member the recipient
  * @param node where the cause is; for {@link Cause#UNKNOWN}, the node whose sample is missing, or empty

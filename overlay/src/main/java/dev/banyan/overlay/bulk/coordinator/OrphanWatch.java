@@ -13,7 +13,7 @@ import java.util.function.Predicate;
 
 /**
  * On the root: follows the recipients of a transfer whose source is not in the group. The transfer continues while they make progress. If they
- * stall, the most advanced one becomes the <em>stand-in</em>, from which the root plans anew, because only the source may have connected them.
+ * stall, the most advanced one becomes the <em>stand-in</em>, from which the root replans, because only the source may have connected them.
  */
 final class OrphanWatch {
     /** Progress intervals without progress that make a stall. */

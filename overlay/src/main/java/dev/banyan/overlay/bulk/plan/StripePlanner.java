@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans the stripes of one transfer at the group's root: interior-disjoint trees from the source, in which every member passes on
  * about as much as it gets, so that all uplinks carry the same load and the source sends each chunk once. Where a tree would have a
- * single interior member, {@link StripeRelays} are enough.  A plan for
+ * single interior member, {@link StripeRelays} are enough. A plan for
  * thousands of members takes a good part of a second: {@link PlanJob} keeps it away from the group's event loop.
  *
  * <p>Who is near whom it takes from the group's tree, whose builder has looked for near parents: the delay between two members is

@@ -96,7 +96,7 @@ final class BulkFrameHandler {
             link.downstream.remove(index);
             if (!link.pureRelay) {
                 link.peerPages.set(state.header.pageOf(index));
-                state.fresh.heldBy(link, index, index + 1);
+                state.fresh.heldBy(link, index);
             }
         }
 

@@ -21,7 +21,7 @@ final class BulkPeer {
     final Downstream downstream = new Downstream();
     final LinkLoad load = new LinkLoad();
 
-    /** What this node pulls from the peer. */
+    /** This node's outstanding pulls from the peer. */
     final PullWindow pulls = new PullWindow();
 
     /** The chunks that the peer has pulled and that wait for their turn, with their deadlines, oldest first. */

@@ -36,10 +36,10 @@ final class FreshChunks {
         fresh.set(index);
     }
 
-    /** The peer has the chunks from {@code first} to before {@code end}, or is being sent them. */
-    void heldBy(BulkPeer link, int first, int end) {
+    /** The peer has the chunk, or is being sent it. */
+    void heldBy(BulkPeer link, int index) {
         if (isRelay(link)) {
-            fresh.clear(first, end);
+            fresh.clear(index);
         }
     }
 

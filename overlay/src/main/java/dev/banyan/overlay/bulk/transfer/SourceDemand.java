@@ -57,7 +57,7 @@ final class SourceDemand {
         return behind;
     }
 
-    /** Returns the wanted chunks to pull from the source. What a peer with idle capacity has is left out: if that arrives slowly, this node is the bottleneck. */
+    /** Returns the wanted chunks to pull from the source. Excludes those of unsaturated peers: if they arrive slowly, this node is the bottleneck. */
     BitSet select(BulkPeer source, BitSet wanted) {
         if (!behind) {
             return new BitSet();

@@ -364,7 +364,7 @@ final class TransferState {
         link.downstream.sending(index, isPulled ? 0 : bytes);
         link.peerHas.set(index);
         link.news.clear(index);
-        fresh.heldBy(link, index, index + 1);
+        fresh.heldBy(link, index);
         counters.sentBytes += bytes;
         emit(new TransferEffect.SendChunk(link.number, index));
     }

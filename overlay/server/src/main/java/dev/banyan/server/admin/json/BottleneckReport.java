@@ -5,7 +5,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What limits a transfer.
+ * The bottleneck of a transfer.
  *
  * @param bottleneck null if no member is known to be receiving
  */
