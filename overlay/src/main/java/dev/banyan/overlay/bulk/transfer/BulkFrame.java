@@ -153,7 +153,7 @@ public sealed interface BulkFrame {
      *
      * @param pulled the stripes that the sender pulls; from the source, all stripes once it has left the plan
      * @param serves whether the receiver may send {@link Pull}
-     * @param lagging whether the stripes that the sender pushes on this link have fallen behind
+     * @param lagging whether the stripes that the sender pushes on this link have fallen behind; if it pushes none, whether the network delays pulled chunks
      * @param saturated whether the sender's uplink is full
      * @param backlogged whether the sender receives new chunks from the source faster than it can forward them; from the source, whether a relay has done so for long
      * @param lossy whether the receiver should dial {@link ParallelLinks}

@@ -50,7 +50,7 @@ final class CatchUp {
             return;
         }
         sourceLink = state.links.values().stream()
-                .filter(state::leadsToSource)
+                .filter(link -> link.toSource)
                 .findFirst()
                 .orElse(null);
         if (sourceLink == null) {
@@ -76,7 +76,7 @@ final class CatchUp {
     private boolean hasSilentRelay() {
         long idleAtNanos = lastProgressNanos() + state.settings.upstreamIdle().toNanos();
         boolean isIdle = state.nowNanos >= idleAtNanos;
-        return lastUpstream == null ? isIdle : !state.leadsToSource(lastUpstream) && (lastUpstream.suspected || isIdle);
+        return lastUpstream == null ? isIdle : !lastUpstream.toSource && (lastUpstream.suspected || isIdle);
     }
 
     private long lastProgressNanos() {
@@ -104,7 +104,7 @@ final class CatchUp {
             active = false;
             return sourceLink != null && sourceLink.isUsable() ? sourceLink : chosen;
         }
-        if (!active || state.pureRelay || chosen == null || !state.leadsToSource(chosen)) {
+        if (!active || state.pureRelay || chosen == null || !chosen.toSource) {
             return chosen;
         }
         BitSet missing = state.chunks.missing();
@@ -130,7 +130,7 @@ final class CatchUp {
         return link.isUsable()
                 && !link.stalled
                 && !link.remote
-                && !state.leadsToSource(link)
+                && !link.toSource
                 && !state.atFault.contains(link.peer);
     }
 }

@@ -59,7 +59,7 @@ final class FreshChunks {
     }
 
     private boolean isRelay(BulkPeer link) {
-        return !link.remote && !state.leadsToSource(link) && (link.status.serves() || !link.isPulling());
+        return !link.remote && !link.toSource && (link.status.serves() || !link.isPulling());
     }
 
     boolean has(int index) {

@@ -124,7 +124,7 @@ final class Repairs {
             return;
         }
         for (BulkPeer link : worstLast()) {
-            boolean tooSoon = state.leadsToSource(link) && !upstreams.mayUseSource(stripe);
+            boolean tooSoon = link.toSource && !upstreams.mayUseSource(stripe);
             if (link == current || tooSoon || !canAsk(link) || upstreams.isSparedLeaf(stripe, link)) {
                 continue;
             }
@@ -151,7 +151,7 @@ final class Repairs {
     private void askTwice(int index, NavigableMap<Integer, List<Integer>> requests) {
         boolean othersWill = false;
         for (BulkPeer link : worstLast()) {
-            if (othersWill && state.leadsToSource(link)) {
+            if (othersWill && link.toSource) {
                 return;
             }
             boolean tried = endGame.isLate(index, link.number) || link.wrong.get(index);
@@ -228,7 +228,7 @@ final class Repairs {
     private boolean isLeftToUpstream(int index, BulkPeer link) {
         int stripe = state.stripeOf(index);
         BulkPeer upstream = state.upstreams[stripe];
-        return state.leadsToSource(link) && upstream != null && upstream != link && upstreams.sparesSource(stripe);
+        return link.toSource && upstream != null && upstream != link && upstreams.sparesSource(stripe);
     }
 
     /** A pure relay does not show what it has. One that takes the stripe from this node brings none of it. */
@@ -250,7 +250,7 @@ final class Repairs {
         order.sort(Comparator.comparing((BulkPeer link) -> state.atFault.contains(link.peer))
                 .thenComparing(BulkPeer::isLeaf)
                 .thenComparing(link -> link.remote)
-                .thenComparing(state::leadsToSource)
+                .thenComparing(link -> link.toSource)
                 .thenComparing(link -> open.getOrDefault(link.number, 0)));
         return order;
     }

@@ -103,8 +103,9 @@ final class SendLoad {
     }
 
     private void report(BulkPeer link, StripeSet pulled) {
-        boolean lagging = !state.isSource && lags(link);
-        boolean holdsUpSource = backlogged && state.leadsToSource(link) && !state.fresh.isEmpty();
+        boolean delaysPulls = link.isPulling() && !link.downstream.isOn() && !saturated && link.load.isPathLimited();
+        boolean lagging = !state.isSource && (lags(link) || delaysPulls);
+        boolean holdsUpSource = backlogged && link.toSource && !state.fresh.isEmpty();
         boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
         BulkFrame.Status status = matters && link.sharesLoad
                 ? new BulkFrame.Status(

@@ -2,7 +2,7 @@ package dev.banyan.overlay.bulk.transfer;
 
 import java.util.BitSet;
 
-/** Decides what a member may pull from the source: only what the other holders have failed to supply because their uplinks are full. */
+/** Decides what a member may pull from the source: only what the other holders have failed to supply because of their uplinks or paths. */
 final class SourceDemand {
     /** The other holders get this many periods for a chunk, and for the whole backlog, before the source helps. */
     private static final int PERIODS = 3;
@@ -18,7 +18,8 @@ final class SourceDemand {
     private int receivedCount;
     private double chunksPerPeriod;
     private double usualChunksPerPeriod;
-    private int periodCount;
+        private double peakChunksPerPeriod;
+private int periodCount;
     private boolean behind;
 
     SourceDemand(TransferState state) {
@@ -36,7 +37,8 @@ final class SourceDemand {
             chunksPerPeriod += (receivedCount - chunksPerPeriod) / Math.min(2, periodCount - 1);
             usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
         }
-        receivedCount = 0;
+                peakChunksPerPeriod = Math.max(peakChunksPerPeriod, usualChunksPerPeriod);
+receivedCount = 0;
         System.arraycopy(ends, 1, ends, 0, PERIODS - 1);
         boolean serves = false;
         boolean hasSlowRelay = false;
@@ -64,9 +66,11 @@ final class SourceDemand {
         }
         BitSet chunks = source.offered(wanted).get(0, ends[0]);
         BitSet atSaturated = new BitSet();
+        // This node's downlink has carried much more, so a slow link is limited elsewhere, for example by another transfer.
+        boolean hasSlowed = 2 * chunksPerPeriod < peakChunksPerPeriod;
         for (BulkPeer link : state.links.values()) {
             if (!link.toSource && link.serves()) {
-                if (link.status.saturated()) {
+                if (link.status.saturated() || (link.status.lagging() && hasSlowed)) {
                     atSaturated.or(link.peerHas);
                 } else {
                     chunks.andNot(link.peerHas);

@@ -242,10 +242,6 @@ final class TransferState {
                 : count * header.chunkBytes();
     }
 
-    /** Whether the source of the transfer is at the other end. */
-    boolean leadsToSource(BulkPeer link) {
-        return link.toSource;
-    }
 
     /** How many chunks of the stripe the peer has, as far as it has told. */
     int heldBy(BulkPeer link, int stripe) {

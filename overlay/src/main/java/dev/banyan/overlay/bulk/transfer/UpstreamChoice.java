@@ -223,10 +223,13 @@ final class UpstreamChoice {
             return;
         }
         link.toldStripes = stripes;
-        if (stripes.isEmpty()) {
+                // Only a full stop is acknowledged, and pulls must wait for the chunks that are still in flight.
+        if (stripes.isEmpty() || (told.stripes() & state.puller.stripes().stripes()) != 0) {
             link.stoppedStripes = told;
             link.stoppedNanos = state.nowNanos;
             state.stop(link);
+        }
+        if (stripes.isEmpty()) {
             return;
         }
         boolean more = stripes.count() != told.count() || (stripes.stripes() & ~told.stripes()) != 0;
@@ -363,7 +366,7 @@ final class UpstreamChoice {
         if (turns[stripe].takenAsPlanned == planned.number && !givesAgain(stripe, current, planned)) {
             return null;
         }
-        BulkPeer ahead = state.leadsToSource(planned) ? ahead(stripe, current) : null;
+        BulkPeer ahead = planned.toSource ? ahead(stripe, current) : null;
         if (ahead != null) {
             return ahead == current ? null : ahead;
         }
@@ -383,10 +386,10 @@ final class UpstreamChoice {
         BitSet missing = state.ofStripe(state.chunks.missing(), stripe);
         if (current != null) {
             boolean gives = current.isUsable() && current.offersOf(missing) > 0 && !isIdle(stripe, current);
-            return gives && !state.leadsToSource(current) && !current.remote ? current : null;
+            return gives && !current.toSource && !current.remote ? current : null;
         }
         List<BulkPeer> others = state.links.values().stream()
-                .filter(link -> link.isUsable() && !state.leadsToSource(link) && !link.remote && !link.isLeaf())
+                .filter(link -> link.isUsable() && !link.toSource && !link.remote && !link.isLeaf())
                 .toList();
         int most =
                 others.stream().mapToInt(link -> link.offersOf(missing)).max().orElse(0);
@@ -406,7 +409,7 @@ final class UpstreamChoice {
             return false;
         }
         boolean gives = planned.offersOf(state.ofStripe(state.chunks.missing(), stripe)) > 0
-                || ((state.leadsToSource(current) || current.remote) && keepsUp(stripe, planned));
+                || ((current.toSource || current.remote) && keepsUp(stripe, planned));
         if (!gives) {
             returnLater(stripe, planned);
         }
@@ -460,7 +463,7 @@ final class UpstreamChoice {
         BulkPeer relay = null;
         BulkPeer likely = null;
         for (BulkPeer link : preferred()) {
-            if (state.leadsToSource(link) && (state.nowNanos < turns[stripe].sourceNanos || sparesSource(stripe))) {
+            if (link.toSource && (state.nowNanos < turns[stripe].sourceNanos || sparesSource(stripe))) {
                 continue;
             }
             if (isBeyondBorder(stripe, link) || isSparedLeaf(stripe, link)) {
@@ -493,7 +496,7 @@ final class UpstreamChoice {
         boolean pullable = false;
         BulkPeer relay = null;
         for (BulkPeer link : preferred()) {
-            if (state.leadsToSource(link) && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
+            if (link.toSource && (holdsBack ? sparesSource(stripe) : !mayUseSource(stripe))) {
                 continue;
             }
             // A second link to the same peer would only repeat the chunks in flight.
@@ -568,7 +571,7 @@ final class UpstreamChoice {
             return LAST_CHOICE;
         }
         if (isPlanned()) {
-            return state.leadsToSource(link) || link.remote ? 2 : link.role == LinkRole.PARENT ? 1 : 0;
+            return link.toSource || link.remote ? 2 : link.role == LinkRole.PARENT ? 1 : 0;
         }
         return isLearntFrom(link) ? 0 : link.role == LinkRole.PARENT ? 1 : 2;
     }
