@@ -13,6 +13,11 @@ final class DelayBackoff {
     static final long UNLIMITED = Long.MAX_VALUE;
     static final long TARGET_NANOS = 70_000_000;
 
+    /** Added to the target of links of up to {@link #SLOW_BYTES_PER_SECOND}. The sum is the maximum of RFC 6817. */
+    private static final long ALLOWANCE_NANOS = 30_000_000;
+
+    private static final long SLOW_BYTES_PER_SECOND = 40_000;
+
     /** A shorter delay cannot be told from measurement error. */
     private static final long EMPTY_NANOS = 15_000_000;
 
@@ -87,6 +92,10 @@ final class DelayBackoff {
     private int emptyRounds;
     private int lossyRounds;
     private boolean targetRaised;
+
+    /** Whether a delay in this epoch has shown that the buffer holds the default target. */
+    private boolean hasDeepBuffer;
+
     private long peakNanos;
     private long withheldNanos;
 
@@ -128,20 +137,25 @@ final class DelayBackoff {
     private void beginEpoch(long queueNanos) {
         targetNanos = TARGET_NANOS;
         targetRaised = false;
+        hasDeepBuffer = false;
         peakNanos = 0;
         if (Double.isFinite(share)) {
-            withhold(Math.min(queueNanos, TARGET_NANOS) + EMPTY_NANOS);
+            withhold(Math.min(queueNanos, TARGET_NANOS + ALLOWANCE_NANOS) + EMPTY_NANOS);
         }
     }
 
-    private void endRound(long queueNanos) {
+    private void endRound(long measuredNanos) {
         lossyRounds = roundRetransmittedBytes > HEAVY_LOSS * roundBytes ? lossyRounds + 1 : 0;
+        hasDeepBuffer |= measuredNanos > TARGET_NANOS;
         // The end of slow start may cause one lossy round.
-        if (!targetRaised && lossyRounds > 1) {
+        if (hasDeepBuffer) {
+            targetNanos = Math.max(targetNanos, TARGET_NANOS);
+        } else if (!targetRaised && lossyRounds > 1) {
             targetNanos = SHALLOW_TARGET_NANOS;
         }
         double delivered = 1e9 * roundBytes / roundNanos;
-        emptyRounds = queueNanos < EMPTY_NANOS ? emptyRounds + 1 : 0;
+        emptyRounds = measuredNanos < EMPTY_NANOS ? emptyRounds + 1 : 0;
+        long queueNanos = Math.max(0, measuredNanos - allowanceNanos(delivered));
         if (queueNanos > targetNanos) {
             if (Double.isInfinite(share)) {
                 // The first estimate errs on the high side, because the next round can lower it at no cost.
@@ -158,6 +172,11 @@ final class DelayBackoff {
             grow(queueNanos, delivered);
         }
         lastDelivered = delivered;
+    }
+
+    /** Single packets make the delay of a slow link vary widely. A higher target also lets it gain on faster links (Swift: Kumar et al. 2020). */
+    private long allowanceNanos(double delivered) {
+        return hasDeepBuffer ? (long) (ALLOWANCE_NANOS * Math.sqrt(Math.min(1, SLOW_BYTES_PER_SECOND / delivered))) : 0;
     }
 
     private void grow(long queueNanos, double delivered) {

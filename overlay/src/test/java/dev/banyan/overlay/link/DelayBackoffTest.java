@@ -115,6 +115,16 @@ class DelayBackoffTest {
     }
 
     @Test
+    void lossAtTheStartDoesNotLowerTheTargetOfADeepBuffer() {
+        bufferSeconds = 0.125;
+        loss = 0.3;
+        start(3);
+        run(3);
+        loss = 0;
+        assertThat(run(15).queueMillis()).isGreaterThan(45);
+    }
+
+    @Test
     void progressesBesideAQueueThatItDoesNotCause() {
         foreignSeconds = 0.5;
         start(1);
