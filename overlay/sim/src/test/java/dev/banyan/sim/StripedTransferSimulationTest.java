@@ -25,6 +25,9 @@ class StripedTransferSimulationTest {
     private static final long UPLINK = 100_000_000;
     private static final long NARROW_UPLINK = UPLINK / 16;
 
+    /** A chunk, and half of a round trip. */
+    private static final double HOP_SECONDS = CHUNK * 8.0 / UPLINK + 0.05;
+
     static LongStream seeds() {
         return SimGroups.seeds(8);
     }
@@ -157,8 +160,8 @@ class StripedTransferSimulationTest {
         double bound = FILE * 8.0 / UPLINK;
         assertThat(sourceCopies(group, id))
                 .as(SimGroups.rerun(group.simulation()))
-                .isLessThanOrEqualTo(1.1);
-        assertThat(seconds).as(SimGroups.rerun(group.simulation())).isLessThan(1.1 * bound + 1.5);
+                .isEqualTo(1);
+        assertThat(seconds).as(SimGroups.rerun(group.simulation())).isLessThan(bound + MEMBERS * HOP_SECONDS + 0.6);
         assertThat(wasted(group, id)).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.02);
     }
 
@@ -216,6 +219,17 @@ class StripedTransferSimulationTest {
                 .isLessThanOrEqualTo(1.1);
     }
 
+    /** A file takes 54 s here. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aLongFirstFileTakesLittleMoreThanOneCopy(long seed) {
+        SimGroup group = SimGroups.grownOnUplinks(SimGroups.withNice(seed, 4), 9, NARROW_UPLINK);
+        TransferId id = group.send(0, FILE, CHUNK, STRIPES);
+        double seconds = untilAllHaveIt(group, id, Duration.ofMinutes(2));
+        assertThat(seconds).as("seed %d", seed).isLessThan(1.1 * FILE * 8.0 / NARROW_UPLINK);
+        assertThat(sourceCopies(group, id)).as("seed %d", seed).isLessThanOrEqualTo(1.1);
+    }
+
     private static SimGroup withKnownRates(long seed) {
         SimGroup group = grown(seed);
         untilAllHaveIt(group, group.send(0, FILE, CHUNK, STRIPES), Duration.ofSeconds(60));
@@ -245,8 +259,8 @@ class StripedTransferSimulationTest {
                         .orElseThrow()
                 / 1e9;
         // Six send to eight, after the round trips and the detection of the lag. The plan alone takes four bounds.
-        assertThat(last).as(SimGroups.rerun(group.simulation())).isLessThan(8.0 / 6 * bound + 2);
-        assertThat(wasted(group, id)).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.05);
+        assertThat(last).as(SimGroups.rerun(group.simulation())).isLessThan(8.0 / 6 * bound + 1.6);
+        assertThat(wasted(group, id)).as(SimGroups.rerun(group.simulation())).isLessThanOrEqualTo(0.02);
     }
 
     /** One of a hundredth of the rate, after it has passed on most: without an end game some wait for it for nine seconds. */

@@ -127,10 +127,6 @@ final class CatchUp {
     }
 
     private boolean mayReplaceSource(BulkPeer link) {
-        return link.isUsable()
-                && !link.stalled
-                && !link.remote
-                && !link.toSource
-                && !state.atFault.contains(link.peer);
+        return link.isUsable() && !link.stalled && !link.remote && !link.toSource && !state.atFault.contains(link.peer);
     }
 }

@@ -29,6 +29,9 @@ final class LinkLoad {
     /** The number of chunks that the peer had at the end of the last period. */
     int peerChunkCount;
 
+    /** Whether the peer was then one of the {@link Stragglers}. */
+    boolean peerTrails;
+
     /** When the link began to send its current chunk, or finished its last one. */
     long sinceNanos;
 

@@ -196,6 +196,7 @@ final class Puller {
             for (Map.Entry<Integer, Long> pull : link.pulls.outstanding.entrySet()) {
                 int index = pull.getKey();
                 if (pull.getValue() <= beforeNanos
+                        && !isAboutToArrive(link, pull.getValue(), idle)
                         && !repeated.get(index)
                         && state.chunks.lacks(index)
                         && idle.offers(index)) {
@@ -205,6 +206,12 @@ final class Puller {
             }
         }
         return List.of();
+    }
+
+    /** Whether the chunk is expected, by its link's usual latency, so soon that the idle peer would gain little. */
+    private boolean isAboutToArrive(BulkPeer link, long pulledNanos, BulkPeer idle) {
+        long remainingNanos = pulledNanos + link.pulls.latencyNanos - state.nowNanos;
+        return remainingNanos < 2 * idle.pulls.latencyNanos && remainingNanos > -SendLoad.PERIOD_NANOS;
     }
 
     private void pull(BulkPeer link, List<Integer> indexes) {

@@ -35,6 +35,7 @@ final class SendLoad {
     private static final int IDLE_PERIODS = 4;
 
     private final TransferState state;
+    private final Stragglers stragglers;
     private long periodEndsNanos = TreeProtocol.NEVER;
     private int idlePeriods;
     private double peakChunksPerPeriod;
@@ -42,10 +43,12 @@ final class SendLoad {
     private int limitedHistory;
     private boolean saturated;
     private boolean backlogged;
+
     private boolean hasSlowRelay;
 
     SendLoad(TransferState state) {
         this.state = state;
+        this.stragglers = new Stragglers(state);
     }
 
     /** A chunk is about to be handed to the link. */
@@ -71,7 +74,7 @@ final class SendLoad {
      * and this node's own pulls would wait behind it.
      */
     boolean allowsAnotherLink() {
-        int free = BUSY_LINKS_MIN + (int) unitsPerPeriod;
+        int free = (stragglers.includesSelf() ? 1 : BUSY_LINKS_MIN) + (int) unitsPerPeriod;
         for (BulkPeer link : state.links.values()) {
             boolean hasTurn = link.downstream.unsentCount() > 0
                     && state.nowNanos - link.load.sinceNanos < TURN_NANOS * unitsPerChunk();
@@ -122,9 +125,11 @@ final class SendLoad {
         double chunks = 0;
         int limitedCount = 0;
         int sentCount = 0;
+        boolean withholds = false;
         for (BulkPeer link : state.links.values()) {
             limitedCount += link.load.limitedHistory & 1;
             sentCount += link.load.sentCount;
+            withholds |= !link.pullQueue.isEmpty() && link.downstream.unsentCount() == 0;
             link.load.endPeriod();
             link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
             link.load.backloggedHistory = link.load.backloggedHistory << 1 | (link.status.backlogged() ? 1 : 0);
@@ -137,11 +142,13 @@ final class SendLoad {
                 state.emit(new TransferEffect.CheckPath(link.number));
             }
         }
+        stragglers.endPeriod();
         // Large chunks finish rarely, so their average spans more periods.
         unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
         peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
-        // A single limited link that carries much less than this node has sent before leads to a slow peer.
-        boolean limited = limitedCount > 1 || (limitedCount == 1 && 2 * chunks >= peakChunksPerPeriod);
+        // A single limited link that carries much less than this node has sent before leads to a slow peer, unless
+        // others wait for it.
+        boolean limited = limitedCount > 1 || (limitedCount == 1 && (withholds || 2 * chunks >= peakChunksPerPeriod));
         limitedHistory = limitedHistory << 1 | (limited ? 1 : 0);
         saturated = Integer.bitCount(limitedHistory & 0b111) >= 2;
         // Several peers pull each fresh chunk, so a full uplink clears only a fraction of what it sends.

@@ -18,9 +18,10 @@ final class SourceDemand {
     private int receivedCount;
     private double chunksPerPeriod;
     private double usualChunksPerPeriod;
-        private double peakChunksPerPeriod;
-private int periodCount;
+    private double peakChunksPerPeriod;
+    private int periodCount;
     private boolean behind;
+    private boolean hasSlowRelay;
 
     SourceDemand(TransferState state) {
         this.state = state;
@@ -37,11 +38,11 @@ private int periodCount;
             chunksPerPeriod += (receivedCount - chunksPerPeriod) / Math.min(2, periodCount - 1);
             usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
         }
-                peakChunksPerPeriod = Math.max(peakChunksPerPeriod, usualChunksPerPeriod);
-receivedCount = 0;
+        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, usualChunksPerPeriod);
+        receivedCount = 0;
         System.arraycopy(ends, 1, ends, 0, PERIODS - 1);
         boolean serves = false;
-        boolean hasSlowRelay = false;
+        hasSlowRelay = false;
         for (BulkPeer link : state.links.values()) {
             if (link.toSource) {
                 ends[PERIODS - 1] = link.peerHas.length();
@@ -66,17 +67,24 @@ receivedCount = 0;
         }
         BitSet chunks = source.offered(wanted).get(0, ends[0]);
         BitSet atSaturated = new BitSet();
-        // This node's downlink has carried much more, so a slow link is limited elsewhere, for example by another transfer.
+        BitSet atIdle = new BitSet();
+        // This node's downlink has carried much more, so a slow link is limited elsewhere, for example by another
+        // transfer.
         boolean hasSlowed = 2 * chunksPerPeriod < peakChunksPerPeriod;
         for (BulkPeer link : state.links.values()) {
             if (!link.toSource && link.serves()) {
                 if (link.status.saturated() || (link.status.lagging() && hasSlowed)) {
                     atSaturated.or(link.peerHas);
                 } else {
-                    chunks.andNot(link.peerHas);
+                    atIdle.or(link.peerHas);
                 }
             }
         }
+        // With a slow relay, upload capacity is scarce, and a holder is rarely idle for long.
+        if (hasSlowRelay) {
+            atIdle.andNot(atSaturated);
+        }
+        chunks.andNot(atIdle);
         // A relay also fetches what no neighbour has, because it passes that on.
         boolean takesUnseen = (state.relays && !atSaturated.isEmpty())
                 || state.chunks.lackingCount() <= state.settings.endGameChunks();

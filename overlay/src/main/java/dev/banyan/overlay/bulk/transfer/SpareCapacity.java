@@ -16,7 +16,7 @@ final class SpareCapacity {
     /** The precedence of pushed stripes and of the source's first copy. */
     private static final int PLANNED_WEIGHT = 16;
 
-    /** The precedence of a peer whose uplink is idle over one that could not forward more. */
+    /** The precedence of a straggler, or of a peer whose uplink is idle, over one that could not forward more. */
     private static final int PREFERRED_WEIGHT = 3;
 
     private final TransferState state;
@@ -76,7 +76,8 @@ final class SpareCapacity {
 
     private int rank(BulkPeer link) {
         boolean isFresh = link.pullQueue.isEmpty() ? !link.status.backlogged() : state.fresh.has(nextPull(link));
-        return (isFresh && link.serves() ? 0 : 2) + (link.status.saturated() || !link.serves() ? 1 : 0);
+        boolean isPreferred = (link.serves() && !link.status.saturated()) || (link.load.peerTrails && !isFresh);
+        return (isFresh && link.serves() ? 0 : 2) + (isPreferred ? 0 : 1);
     }
 
     /** The oldest pull, but a fresh chunk first. */
@@ -114,7 +115,8 @@ final class SpareCapacity {
         if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) {
             return PLANNED_WEIGHT;
         }
-        return multiplies && !busy.pullQueue.isEmpty() ? PREFERRED_WEIGHT : 0;
+        boolean isPreferred = (multiplies || busy.load.peerTrails) && !link.load.peerTrails;
+        return isPreferred && !busy.pullQueue.isEmpty() ? PREFERRED_WEIGHT : 0;
     }
 
     private boolean awaitsFresh(BulkPeer link) {

@@ -242,7 +242,6 @@ final class TransferState {
                 : count * header.chunkBytes();
     }
 
-
     /** How many chunks of the stripe the peer has, as far as it has told. */
     int heldBy(BulkPeer link, int stripe) {
         return link.offersOf(stripeChunks(stripe));

@@ -223,7 +223,7 @@ final class UpstreamChoice {
             return;
         }
         link.toldStripes = stripes;
-                // Only a full stop is acknowledged, and pulls must wait for the chunks that are still in flight.
+        // Only a full stop is acknowledged, and pulls must wait for the chunks that are still in flight.
         if (stripes.isEmpty() || (told.stripes() & state.puller.stripes().stripes()) != 0) {
             link.stoppedStripes = told;
             link.stoppedNanos = state.nowNanos;

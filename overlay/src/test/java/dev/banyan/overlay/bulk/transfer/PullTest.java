@@ -47,19 +47,20 @@ class PullTest {
         assertThat(node.upstreamLink(1)).hasValue(OTHER);
     }
 
-        @Test
+    @Test
     void aStripeIsPulledOnlyAfterItsUpstreamHasConfirmedTheStop() {
         node.planned("p", "p");
         open(UP, "p", false, map());
         open(OTHER, "q", false, map(0, 1));
-        node.frame(OTHER, SERVES).frame(UP, new BulkFrame.Status(new StripeSet(2, 1), true, false, false, false, false));
+        node.frame(OTHER, SERVES)
+                .frame(UP, new BulkFrame.Status(new StripeSet(2, 1), true, false, false, false, false));
         assertThat(pulled(OTHER)).isEmpty();
         node.frame(UP, new BulkFrame.Stopped(0));
         assertThat(pulled(OTHER)).containsExactly(0);
         assertThat(node.upstreamLink(1)).hasValue(UP);
     }
 
-@Test
+    @Test
     void aChunkIsPulledElsewhereOnlyAfterADecline() {
         beginToPull(map(0));
         node.frame(UP, new BulkFrame.HaveList(List.of(0)));

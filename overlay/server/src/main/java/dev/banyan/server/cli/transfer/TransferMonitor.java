@@ -56,7 +56,7 @@ public final class TransferMonitor {
 
     /** As {@link #follow(AdminClient, SendReport)}, but uses the caller's progress display and handles no signals. */
     public void follow(AdminClient client, SendReport begun, Progress progress) {
-        
+
         awaitResult(client, begun, () -> watch(client, begun, progress));
     }
 
@@ -140,9 +140,9 @@ public final class TransferMonitor {
         while (true) {
             progress.remark(report.verified() + " of " + report.members() + " verified" + hooks(report));
             shown = Math.max(shown, bytesEach(report));
-                        // Piped input grows.
+            // Piped input grows.
             progress.total(report.fileBytes());
-progress.reached(shown);
+            progress.reached(shown);
             if (wait.isReached(report)) {
                 return report;
             }

@@ -1,0 +1,41 @@
+package dev.banyan.overlay.bulk.transfer;
+
+/** Finds the pulling members that are far behind the median of this node's peers. The last of them determines when the transfer ends. */
+final class Stragglers {
+    /** A straggler lacks what the median gains in this many periods, and {@link #MARGIN_CHUNKS} more. */
+    private static final int PERIODS = 6;
+
+    private static final int MARGIN_CHUNKS = 3;
+
+    private final TransferState state;
+    private int medianCount;
+    private double chunksPerPeriod;
+    private boolean includesSelf;
+
+    Stragglers(TransferState state) {
+        this.state = state;
+    }
+
+    boolean includesSelf() {
+        return includesSelf;
+    }
+
+    /** Sets {@link LinkLoad#peerTrails}. Call every {@link SendLoad#PERIOD_NANOS}. */
+    void endPeriod() {
+        int[] counts = state.links.values().stream()
+                .filter(link -> link.isPulling() && !link.toSource)
+                .mapToInt(link -> link.load.peerChunkCount)
+                .sorted()
+                .toArray();
+        int median = counts.length == 0 ? 0 : counts[counts.length / 2];
+        if (medianCount > 0) {
+            chunksPerPeriod += (Math.max(0, median - medianCount) - chunksPerPeriod) / PERIODS;
+        }
+        medianCount = median;
+        double leastCount = median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
+        includesSelf = !state.isSource && state.chunks.verified().cardinality() < leastCount;
+        for (BulkPeer link : state.links.values()) {
+            link.load.peerTrails = link.load.peerChunkCount < leastCount;
+        }
+    }
+}
