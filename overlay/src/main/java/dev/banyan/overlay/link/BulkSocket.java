@@ -5,7 +5,7 @@ import io.netty.channel.Channel;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-/** Samples the socket of a bulk link while it has data to deliver, and applies {@link SendAhead} and {@link DelayBackoff}. On the link's event loop, except where noted. */
+/** Samples the socket of a bulk link while it has data to deliver, and applies {@link SendAhead}, {@link DelayBackoff} and {@link CongestionChoice}. On the link's event loop, except where noted. */
 final class BulkSocket {
     private static final long SAMPLE_NANOS = 20_000_000;
     private static final long SAMPLE_NANOS_MIN = 1_000_000;
@@ -19,11 +19,7 @@ final class BulkSocket {
     private static final long CLOCK_OFFSET_NANOS =
             TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
 
-    /** On a shorter path, TCP recovers from a loss quickly. */
-    private static final long LONG_RTT_NANOS = 20_000_000;
-
-    /** This many consecutive losses without a queue show a lossy path. */
-    private static final int RANDOM_LOSSES = 3;
+    
 
     private final Channel channel;
     private final OneWayDelay delay;
@@ -31,6 +27,7 @@ final class BulkSocket {
     private final long unsentLimit;
     private final SendAhead ahead;
     private final Alarm alarm;
+    private final CongestionChoice congestion;
     private TcpInfo last;
     private long kernelLimitBytes;
     private long writtenNanos;
@@ -41,8 +38,7 @@ final class BulkSocket {
     /** When a sample last showed no data waiting for the network. */
     private long unhinderedNanos;
 
-    private int randomLosses;
-    private long lossNanos;
+    
     private boolean sampling;
     private boolean closed;
     private volatile long roomBytes;
@@ -57,7 +53,8 @@ final class BulkSocket {
             sample();
             sampled.run();
         });
-        this.last = first;
+                this.congestion = new CongestionChoice(settings.congestionControl(), name -> TcpOptions.congestionControl(channel, name), first.minRttNanos());
+this.last = first;
         this.kernelLimitBytes = unsentLimit;
         this.roomBytes = Math.min(unsentLimit, ahead.limitBytes());
         this.sentBytes = first.sentBytes();
@@ -81,7 +78,7 @@ final class BulkSocket {
 
     /** See {@link Link#isLossLimited}. */
     boolean isLossLimited() {
-        return randomLosses == RANDOM_LOSSES;
+        return congestion.isLossLimited();
     }
 
     /** The kernel has accepted more bytes. */
@@ -129,7 +126,7 @@ final class BulkSocket {
             unhinderedNanos = now;
         }
         backOff(now, info);
-        countLoss(now, info);
+                congestion.sampled(now, info.minRttNanos(), info.queueNanos(), info.retransmittedBytes() > last.retransmittedBytes());
         recordSent(now, info);
         last = info;
         sampledNanos = now;
@@ -182,14 +179,6 @@ final class BulkSocket {
                 && (info.unackedSegments() <= DELAYED_SEGMENTS || info.isLocal());
     }
 
-    private void countLoss(long now, TcpInfo info) {
-        if (info.minRttNanos() < LONG_RTT_NANOS || info.queueNanos() > info.minRttNanos() / 4) {
-            randomLosses = 0;
-        } else if (info.retransmittedBytes() > last.retransmittedBytes() && now - lossNanos > 2 * info.rttNanos()) {
-            lossNanos = now;
-            randomLosses = Math.min(RANDOM_LOSSES, randomLosses + 1);
-        }
-    }
 
     private void resizeQueue(long now) {
         ahead.acked(now, last.ackedBytes());

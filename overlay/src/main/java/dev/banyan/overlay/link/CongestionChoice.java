@@ -1,0 +1,60 @@
+package dev.banyan.overlay.link;
+
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides when a bulk link requests its congestion control. BBR waits until the path proves long or lossy. On other paths, it is slower than CUBIC to
+ * take over the capacity that another link of the transfer has just freed. Not thread-safe.
+ */
+final class CongestionChoice {
+    private static final long LONG_RTT_NANOS = 50_000_000;
+
+    /** On a shorter path, TCP recovers from a loss quickly. */
+    private static final long LOSSY_RTT_NANOS_MIN = 5_000_000;
+
+    /** This many consecutive losses without a queue show a lossy path. */
+    private static final int RANDOM_LOSSES = 3;
+
+    private final Predicate<String> select;
+    private Optional<String> pending;
+    private boolean usesBbr;
+    private int randomLosses;
+    private long lossNanos;
+
+    /** @param select selects an algorithm, and returns whether the kernel accepted it; called at most once */
+    CongestionChoice(Optional<String> algorithm, Predicate<String> select, long minRttNanos) {
+        this.select = select;
+        this.pending = algorithm;
+        if (minRttNanos >= LONG_RTT_NANOS || algorithm.filter(CongestionChoice::isBbr).isEmpty()) {
+            request();
+        }
+    }
+
+    /** @param retransmitted whether anything was retransmitted since the previous sample */
+    void sampled(long nowNanos, long minRttNanos, long queueNanos, boolean retransmitted) {
+        if (minRttNanos < LOSSY_RTT_NANOS_MIN || queueNanos > minRttNanos / 4) {
+            randomLosses = 0;
+        } else if (retransmitted && nowNanos - lossNanos > 2 * (minRttNanos + queueNanos)) {
+            lossNanos = nowNanos;
+            randomLosses = Math.min(RANDOM_LOSSES, randomLosses + 1);
+        }
+        if (isLossLimited()) {
+            request();
+        }
+    }
+
+    /** See {@link Link#isLossLimited}. */
+    boolean isLossLimited() {
+        return !usesBbr && randomLosses == RANDOM_LOSSES;
+    }
+
+    private void request() {
+        usesBbr = pending.filter(select).filter(CongestionChoice::isBbr).isPresent();
+        pending = Optional.empty();
+    }
+
+    private static boolean isBbr(String algorithm) {
+        return algorithm.startsWith("bbr");
+    }
+}
