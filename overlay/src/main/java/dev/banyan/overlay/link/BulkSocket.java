@@ -19,8 +19,6 @@ final class BulkSocket {
     private static final long CLOCK_OFFSET_NANOS =
             TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis()) - System.nanoTime();
 
-    
-
     private final Channel channel;
     private final OneWayDelay delay;
     private final DelayBackoff backoff = new DelayBackoff();
@@ -38,7 +36,6 @@ final class BulkSocket {
     /** When a sample last showed no data waiting for the network. */
     private long unhinderedNanos;
 
-    
     private boolean sampling;
     private boolean closed;
     private volatile long roomBytes;
@@ -53,8 +50,9 @@ final class BulkSocket {
             sample();
             sampled.run();
         });
-                this.congestion = new CongestionChoice(settings.congestionControl(), name -> TcpOptions.congestionControl(channel, name), first.minRttNanos());
-this.last = first;
+        this.congestion = new CongestionChoice(
+                settings.congestionControl(), name -> TcpOptions.congestionControl(channel, name), first.minRttNanos());
+        this.last = first;
         this.kernelLimitBytes = unsentLimit;
         this.roomBytes = Math.min(unsentLimit, ahead.limitBytes());
         this.sentBytes = first.sentBytes();
@@ -126,7 +124,8 @@ this.last = first;
             unhinderedNanos = now;
         }
         backOff(now, info);
-                congestion.sampled(now, info.minRttNanos(), info.queueNanos(), info.retransmittedBytes() > last.retransmittedBytes());
+        congestion.sampled(
+                now, info.minRttNanos(), info.queueNanos(), info.retransmittedBytes() > last.retransmittedBytes());
         recordSent(now, info);
         last = info;
         sampledNanos = now;
@@ -178,7 +177,6 @@ this.last = first;
         return info.windowLimitedNanos() > last.windowLimitedNanos()
                 && (info.unackedSegments() <= DELAYED_SEGMENTS || info.isLocal());
     }
-
 
     private void resizeQueue(long now) {
         ahead.acked(now, last.ackedBytes());

@@ -26,7 +26,8 @@ final class CongestionChoice {
     CongestionChoice(Optional<String> algorithm, Predicate<String> select, long minRttNanos) {
         this.select = select;
         this.pending = algorithm;
-        if (minRttNanos >= LONG_RTT_NANOS || algorithm.filter(CongestionChoice::isBbr).isEmpty()) {
+        if (minRttNanos >= LONG_RTT_NANOS
+                || algorithm.filter(CongestionChoice::isBbr).isEmpty()) {
             request();
         }
     }

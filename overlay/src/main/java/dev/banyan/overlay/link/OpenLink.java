@@ -46,7 +46,6 @@ final class OpenLink implements Link, Stage {
     /** Null unless this is a bulk link whose kernel provides {@link TcpInfo}. */
     private final @Nullable BulkSocket socket;
 
-    
     private final LinkLiveness liveness;
     private final boolean bulk;
 
@@ -91,15 +90,15 @@ final class OpenLink implements Link, Stage {
             connection.channel().pipeline().addFirst(runtime.downLimit());
             connection.carryFiles();
         }
-        
+
         TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
         this.socket = info == null || info.sentBytes() == 0
                 ? null
                 : new BulkSocket(settings, connection.channel(), info, this::reportDrained);
-                if (bulk && socket == null) {
+        if (bulk && socket == null) {
             settings.congestionControl().ifPresent(name -> TcpOptions.congestionControl(connection.channel(), name));
         }
-this.liveness = new LinkLiveness(settings.liveness(), runtime.now());
+        this.liveness = new LinkLiveness(settings.liveness(), runtime.now());
         this.wake = new Alarm(connection.loop(), runtime.nanoClock(), this::live);
         this.peerBytes = connection.countFor(terms.peer().name());
         this.hardLimitBytes = settings.unsentHardLimit() + (long) settings.dataFrameLimit(bulk) + Frame.HEADER_BYTES;
