@@ -123,6 +123,11 @@ final class BulkPeer {
         return grantedBytes - Math.max(receivedBytes, settledBytes);
     }
 
+    /** Whether chunks may still arrive that the peer pushed before it was stopped. */
+    boolean isDraining() {
+        return stopsDue > 0 || receivedBytes < settledBytes;
+    }
+
     /** Whether the peer has spoken and nothing is wrong with the link. */
     boolean isUsable() {
         return mapReceived && !suspected;

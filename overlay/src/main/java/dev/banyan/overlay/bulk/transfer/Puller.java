@@ -92,6 +92,8 @@ final class Puller {
 
     void update(Credit credit) {
         if (!isActive()) {
+            source.paused();
+
             return;
         }
         boolean isNewPeriod = state.nowNanos >= periodEndsNanos;
@@ -134,9 +136,7 @@ final class Puller {
     private BitSet settled(BulkPeer holder) {
         BitSet chunks = wanted;
         for (BulkPeer link : state.links.values()) {
-            if (link != holder
-                    && (link.stopsDue > 0 || link.receivedBytes < link.settledBytes)
-                    && state.nowNanos - link.stoppedNanos < DRAIN_NANOS) {
+            if (link != holder && link.isDraining() && state.nowNanos - link.stoppedNanos < DRAIN_NANOS) {
                 chunks = (BitSet) chunks.clone();
                 chunks.andNot(state.ofStripes(chunks, link.stoppedStripes));
             }

@@ -74,13 +74,21 @@ final class SendLoad {
      * and this node's own pulls would wait behind it.
      */
     boolean allowsAnotherLink() {
-        int free = (stragglers.includesSelf() ? 1 : BUSY_LINKS_MIN) + (int) unitsPerPeriod;
+        int free = (stragglers.includesSelf() && !pushes() ? 1 : BUSY_LINKS_MIN) + (int) unitsPerPeriod;
         for (BulkPeer link : state.links.values()) {
             boolean hasTurn = link.downstream.unsentCount() > 0
                     && state.nowNanos - link.load.sinceNanos < TURN_NANOS * unitsPerChunk();
             free -= hasTurn && !link.lossy ? 1 : 0;
         }
         return free > 0;
+    }
+
+    private boolean pushes() {
+        return state.links.values().stream().anyMatch(link -> link.downstream.isOn());
+    }
+
+    boolean isSaturated() {
+        return saturated;
     }
 
     private int unitsPerChunk() {
@@ -125,11 +133,11 @@ final class SendLoad {
         double chunks = 0;
         int limitedCount = 0;
         int sentCount = 0;
-        boolean withholds = false;
+        boolean hasWaiting = false;
         for (BulkPeer link : state.links.values()) {
             limitedCount += link.load.limitedHistory & 1;
             sentCount += link.load.sentCount;
-            withholds |= !link.pullQueue.isEmpty() && link.downstream.unsentCount() == 0;
+            hasWaiting |= !link.pullQueue.isEmpty() && link.downstream.unsentCount() == 0;
             link.load.endPeriod();
             link.load.backlogPeriods = hasBacklog(link) ? link.load.backlogPeriods + 1 : 0;
             link.load.backloggedHistory = link.load.backloggedHistory << 1 | (link.status.backlogged() ? 1 : 0);
@@ -146,6 +154,7 @@ final class SendLoad {
         // Large chunks finish rarely, so their average spans more periods.
         unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
         peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
+        boolean withholds = hasWaiting && !allowsAnotherLink();
         // A single limited link that carries much less than this node has sent before leads to a slow peer, unless
         // others wait for it.
         boolean limited = limitedCount > 1 || (limitedCount == 1 && (withholds || 2 * chunks >= peakChunksPerPeriod));

@@ -10,6 +10,9 @@ final class SourceDemand {
     /** While they deliver at their usual pace, they get this many for the backlog, which may be only the depth of the trees. */
     private static final int STEADY_PERIODS = 10;
 
+    /** Halves the peak rate in about 17 s. */
+    private static final double PEAK_DECAY = 0.99;
+
     private final TransferState state;
 
     /** The end of the source's chunks in each of the latest periods, oldest first. It grows while the source reads a pipe or downloads. */
@@ -27,6 +30,11 @@ final class SourceDemand {
         this.state = state;
     }
 
+    /** No stripe is pulled for now, so the rates have to be measured again. */
+    void paused() {
+        periodCount = 0;
+    }
+
     void received() {
         receivedCount++;
     }
@@ -38,7 +46,8 @@ final class SourceDemand {
             chunksPerPeriod += (receivedCount - chunksPerPeriod) / Math.min(2, periodCount - 1);
             usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
         }
-        peakChunksPerPeriod = Math.max(peakChunksPerPeriod, usualChunksPerPeriod);
+        peakChunksPerPeriod =
+                periodCount <= PERIODS ? 0 : Math.max(PEAK_DECAY * peakChunksPerPeriod, usualChunksPerPeriod);
         receivedCount = 0;
         System.arraycopy(ends, 1, ends, 0, PERIODS - 1);
         boolean serves = false;

@@ -115,7 +115,8 @@ final class SpareCapacity {
         if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) {
             return PLANNED_WEIGHT;
         }
-        boolean isPreferred = (multiplies || busy.load.peerTrails) && !link.load.peerTrails;
+        boolean isPreferred =
+                (multiplies || (busy.load.peerTrails && state.load.isSaturated())) && !link.load.peerTrails;
         return isPreferred && !busy.pullQueue.isEmpty() ? PREFERRED_WEIGHT : 0;
     }
 

@@ -9,6 +9,7 @@ final class Stragglers {
 
     private final TransferState state;
     private int medianCount;
+    private int periodCount;
     private double chunksPerPeriod;
     private boolean includesSelf;
 
@@ -29,10 +30,11 @@ final class Stragglers {
                 .toArray();
         int median = counts.length == 0 ? 0 : counts[counts.length / 2];
         if (medianCount > 0) {
-            chunksPerPeriod += (Math.max(0, median - medianCount) - chunksPerPeriod) / PERIODS;
+            periodCount = Math.min(PERIODS, periodCount + 1);
+            chunksPerPeriod += (Math.max(0, median - medianCount) - chunksPerPeriod) / periodCount;
         }
         medianCount = median;
-        double leastCount = median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
+        double leastCount = periodCount < PERIODS ? 0 : median - MARGIN_CHUNKS - PERIODS * chunksPerPeriod;
         includesSelf = !state.isSource && state.chunks.verified().cardinality() < leastCount;
         for (BulkPeer link : state.links.values()) {
             link.load.peerTrails = link.load.peerChunkCount < leastCount;

@@ -41,4 +41,9 @@ public record StripeSet(int count, long stripes) {
     boolean has(int index) {
         return (stripes & 1L << index % count) != 0;
     }
+
+    /** Whether a chunk may belong to both sets. */
+    boolean overlaps(StripeSet other) {
+        return count == other.count ? (stripes & other.stripes) != 0 : !isEmpty() && !other.isEmpty();
+    }
 }

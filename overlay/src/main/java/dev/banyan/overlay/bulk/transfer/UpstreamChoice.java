@@ -224,8 +224,8 @@ final class UpstreamChoice {
         }
         link.toldStripes = stripes;
         // Only a full stop is acknowledged, and pulls must wait for the chunks that are still in flight.
-        if (stripes.isEmpty() || (told.stripes() & state.puller.stripes().stripes()) != 0) {
-            link.stoppedStripes = told;
+        if (stripes.isEmpty() || told.overlaps(state.puller.stripes())) {
+            link.stoppedStripes = link.isDraining() ? StripeSet.ALL : told;
             link.stoppedNanos = state.nowNanos;
             state.stop(link);
         }
