@@ -1,5 +1,6 @@
 package dev.banyan.overlay.bulk;
 
+import dev.banyan.overlay.bulk.disk.CpuDemand;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferEffect;
@@ -23,6 +24,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     private final ChunkSender sender;
     private final GrowingContent growing;
     private final ProgressPublisher progress;
+    private @Nullable LoopLoad load;
 
     TransferEffectRunner(
             TransferRunner runner,
@@ -212,9 +214,17 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
     @Override
     public void checkPath(TransferEffect.CheckPath effect) {
         Link link = linkOf(effect.link());
-        if (link != null && link.isPathLimited()) {
+        if (!isCpuBound() && link != null && link.isPathLimited()) {
             driver.batch((core, now) -> core.pathLimited(now, effect.link(), link.isLossLimited()));
         }
+    }
+
+    private boolean isCpuBound() {
+        long nowNanos = System.nanoTime();
+        if (load == null) {
+            load = new LoopLoad(nowNanos, CpuDemand.ofCurrentThread()::nanos);
+        }
+        return load.isCpuBound(nowNanos);
     }
 
     @Override

@@ -8,8 +8,8 @@ final class LinkLoad {
 
     private static final int BURST_COUNT_MAX = 8;
 
-    /** A burst extends a pause to at most this time. */
-    private static final long PAUSE_NANOS = 2_000_000_000;
+    /** A burst counts as at most this time. */
+    private static final long BURST_NANOS_MAX = 125_000_000;
 
     /** The moving average of the chunks per {@link SendLoad#PERIOD_NANOS}. */
     double chunksPerPeriod;
@@ -64,9 +64,9 @@ final class LinkLoad {
         return Math.max(sentCount, (int) chunksPerPeriod);
     }
 
-    /** Whether the network was the limit at two of the last three checks. */
-    boolean isPathLimited() {
-        return Integer.bitCount(limitedHistory & 0b111) >= 2;
+    /** Whether the network was the limit at this many of the latest checks, with at most one gap. */
+    boolean wasPathLimited(int checks) {
+        return Integer.bitCount(limitedHistory & ((2 << checks) - 1)) >= checks;
     }
 
     /**
@@ -75,7 +75,7 @@ final class LinkLoad {
      */
     boolean yieldsTo(LinkLoad busy, int weight, long nowNanos) {
         return nowNanos - sinceNanos
-                        < Math.min(weight * chunkNanos * burstCount, Math.max(PAUSE_NANOS, weight * chunkNanos))
+                        < Math.min(weight * chunkNanos * burstCount, weight * Math.max(BURST_NANOS_MAX, chunkNanos))
                 && Math.max(busy.chunkNanos, nowNanos - busy.sinceNanos) <= MUCH_SLOWER * chunkNanos;
     }
 }

@@ -17,6 +17,9 @@ final class SendLoad {
     /** A link lags after this many periods with a backlog if the network limits it. */
     private static final int LAG_PERIODS = 2;
 
+    /** The same at the source, whose decision affects all members. */
+    private static final int SOURCE_LAG_PERIODS = 4;
+
     /** The same if a CPU or a disk limits it. Such delays mostly pass, and pulls would add to the load. */
     private static final int BUSY_LAG_PERIODS = 20;
 
@@ -36,10 +39,12 @@ final class SendLoad {
 
     private final TransferState state;
     private final Stragglers stragglers;
+    private final SendRate rate = new SendRate();
     private long periodEndsNanos = TreeProtocol.NEVER;
     private int idlePeriods;
     private double peakChunksPerPeriod;
     private double unitsPerPeriod;
+
     private int limitedHistory;
     private boolean saturated;
     private boolean backlogged;
@@ -87,8 +92,9 @@ final class SendLoad {
         return state.links.values().stream().anyMatch(link -> link.downstream.isOn());
     }
 
-    boolean isSaturated() {
-        return saturated;
+    /** Whether a link that pauses leaves its capacity to the others, instead of unused. */
+    boolean isContended() {
+        return saturated && rate.isNearPeak();
     }
 
     private int unitsPerChunk() {
@@ -97,8 +103,9 @@ final class SendLoad {
 
     /** Whether the stripes that this node pushes on the link have fallen behind. */
     boolean lags(BulkPeer link) {
+        int periods = state.isSource ? SOURCE_LAG_PERIODS : LAG_PERIODS;
         return link.downstream.isOn()
-                && link.load.backlogPeriods >= (link.load.isPathLimited() ? LAG_PERIODS : BUSY_LAG_PERIODS);
+                && link.load.backlogPeriods >= (link.load.wasPathLimited(periods) ? periods : BUSY_LAG_PERIODS);
     }
 
     void update() {
@@ -114,7 +121,8 @@ final class SendLoad {
     }
 
     private void report(BulkPeer link, StripeSet pulled) {
-        boolean delaysPulls = link.isPulling() && !link.downstream.isOn() && !saturated && link.load.isPathLimited();
+        boolean delaysPulls =
+                link.isPulling() && !link.downstream.isOn() && !saturated && link.load.wasPathLimited(LAG_PERIODS);
         boolean lagging = !state.isSource && (lags(link) || delaysPulls);
         boolean holdsUpSource = backlogged && link.toSource && !state.fresh.isEmpty();
         boolean matters = lagging || (holdsUpSource && saturated) || link.isPulling() || !pulled.isEmpty();
@@ -154,6 +162,7 @@ final class SendLoad {
         // Large chunks finish rarely, so their average spans more periods.
         unitsPerPeriod += (sentCount - unitsPerPeriod / unitsPerChunk()) / 2;
         peakChunksPerPeriod = Math.max(peakChunksPerPeriod, chunks);
+        rate.endPeriod(sentCount, chunks);
         boolean withholds = hasWaiting && !allowsAnotherLink();
         // A single limited link that carries much less than this node has sent before leads to a slow peer, unless
         // others wait for it.
@@ -166,15 +175,20 @@ final class SendLoad {
         periodEndsNanos = ++idlePeriods > IDLE_PERIODS ? TreeProtocol.NEVER : state.nowNanos + PERIOD_NANOS;
     }
 
-    /** The source always has a backlog, so it compares its stripes with each other. */
+    /** The source always has a backlog, so it compares its stripes. One that trails catches up unaided if it takes the capacity that the others leave. */
     private boolean hasBacklog(BulkPeer link) {
         int waiting = link.downstream.toPushCount();
         if (!link.sharesLoad || waiting < BACKLOG_CHUNKS_MIN || link.downstream.sentBytes() == 0) {
             return false;
         }
         return state.isSource
-                ? EvenStripes.trails(state, link)
+                ? EvenStripes.trails(state, link) && (rate.isLow() || isOutpaced(link))
                 : waiting >= BACKLOG_PERIODS * link.load.chunksPerPeriod;
+    }
+
+    private boolean isOutpaced(BulkPeer link) {
+        return state.links.values().stream()
+                .anyMatch(other -> other.load.chunksPerPeriod > 2 * link.load.chunksPerPeriod);
     }
 
     long nextWakeNanos() {

@@ -10,9 +10,6 @@ final class SourceDemand {
     /** While they deliver at their usual pace, they get this many for the backlog, which may be only the depth of the trees. */
     private static final int STEADY_PERIODS = 10;
 
-    /** Halves the peak rate in about 17 s. */
-    private static final double PEAK_DECAY = 0.99;
-
     private final TransferState state;
 
     /** The end of the source's chunks in each of the latest periods, oldest first. It grows while the source reads a pipe or downloads. */
@@ -47,7 +44,7 @@ final class SourceDemand {
             usualChunksPerPeriod += (receivedCount - usualChunksPerPeriod) / Math.min(STEADY_PERIODS, periodCount - 1);
         }
         peakChunksPerPeriod =
-                periodCount <= PERIODS ? 0 : Math.max(PEAK_DECAY * peakChunksPerPeriod, usualChunksPerPeriod);
+                periodCount <= PERIODS ? 0 : Math.max(SendRate.PEAK_DECAY * peakChunksPerPeriod, usualChunksPerPeriod);
         receivedCount = 0;
         System.arraycopy(ends, 1, ends, 0, PERIODS - 1);
         boolean serves = false;

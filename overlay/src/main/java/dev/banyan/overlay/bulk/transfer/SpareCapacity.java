@@ -108,16 +108,16 @@ final class SpareCapacity {
 
     /** How many times more of the uplink a busy link deserves than the unplanned chunks of another; 0 if it has no precedence. */
     private int weight(BulkPeer busy, BulkPeer link) {
+        int preferred = state.load.isContended() ? PREFERRED_WEIGHT : 0;
         boolean multiplies = busy.serves() && !busy.status.saturated() && link.status.saturated();
         if (awaitsFresh(link)) {
-            return awaitsFresh(busy) && multiplies ? PREFERRED_WEIGHT : 0;
+            return awaitsFresh(busy) && multiplies ? preferred : 0;
         }
         if (busy.downstream.toPushCount() > 0 || awaitsFresh(busy)) {
             return PLANNED_WEIGHT;
         }
-        boolean isPreferred =
-                (multiplies || (busy.load.peerTrails && state.load.isSaturated())) && !link.load.peerTrails;
-        return isPreferred && !busy.pullQueue.isEmpty() ? PREFERRED_WEIGHT : 0;
+        boolean isPreferred = (multiplies || busy.load.peerTrails) && !link.load.peerTrails;
+        return isPreferred && !busy.pullQueue.isEmpty() ? preferred : 0;
     }
 
     private boolean awaitsFresh(BulkPeer link) {

@@ -1,0 +1,37 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.CpuDemand;
+import java.util.function.LongSupplier;
+
+/**
+ * Tells whether the CPU limits an event loop. Such a loop writes in bursts, which wait for the network although the uplink is mostly idle. Used on that
+ * loop only.
+ */
+final class LoopLoad {
+    private static final long INTERVAL_NANOS = 200_000_000;
+
+    /** The share of the time from which a loop that runs or waits for a CPU is limited by it. */
+    private static final double BOUND_SHARE = 0.65;
+
+    private final LongSupplier demandNanos;
+    private long sampledNanos;
+    private long sampledDemandNanos;
+    private double share = Double.NaN;
+
+    /** @param demandNanos see {@link CpuDemand#nanos}; starts at 0 */
+    LoopLoad(long nowNanos, LongSupplier demandNanos) {
+        this.sampledNanos = nowNanos;
+        this.demandNanos = demandNanos;
+    }
+
+    boolean isCpuBound(long nowNanos) {
+        if (nowNanos - sampledNanos >= INTERVAL_NANOS) {
+            long demand = demandNanos.getAsLong();
+            double latest = (double) (demand - sampledDemandNanos) / (nowNanos - sampledNanos);
+            share = Double.isNaN(share) ? latest : (2 * share + latest) / 3;
+            sampledNanos = nowNanos;
+            sampledDemandNanos = demand;
+        }
+        return share > BOUND_SHARE;
+    }
+}
