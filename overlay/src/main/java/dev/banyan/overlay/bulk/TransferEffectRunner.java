@@ -229,7 +229,7 @@ final class TransferEffectRunner implements TransferEffect.Visitor {
 
     @Override
     public void measured(TransferEffect.Measured effect) {
-        wiring.listener().measured(effect.rate());
+        wiring.listener().measured(effect.rate(), effect.hasOlderPeer() && load != null && !isCpuBound());
     }
 
     @Override

@@ -19,8 +19,12 @@ public interface TransferListener {
     /** How far this node is, for the directory and the results; at once when final. */
     void stateChanged(MemberState state);
 
-    /** What this node received and sent of the file in the last second or somewhat more. */
-    void measured(AccessRate rate);
+    /**
+     * Reports this node's rates over the last second or somewhat more.
+     *
+     * @param urgent whether only a new plan can help a peer, and the CPU did not limit the rates
+     */
+    void measured(AccessRate rate, boolean urgent);
 
     /** The transfer needs a share of the cross-site limit, and waits for {@link TransferRunner#slotGranted}. */
     void slotWanted(SiteSlot.Request request);

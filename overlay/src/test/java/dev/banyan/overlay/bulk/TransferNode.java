@@ -301,7 +301,7 @@ final class TransferNode implements TransferListener {
     public void slotWanted(SiteSlot.Request request) {}
 
     @Override
-    public void measured(AccessRate rate) {
+    public void measured(AccessRate rate, boolean urgent) {
         // Nobody plans here.
     }
 

@@ -138,8 +138,12 @@ public sealed interface TransferEffect {
         }
     }
 
-    /** What this node received and sent of the file in the last second or somewhat more, if anything. */
-    record Measured(AccessRate rate) implements TransferEffect {
+    /**
+     * This node's rates over the last second or somewhat more, if it moved any data.
+     *
+     * @param hasOlderPeer whether a peer of a planned transfer runs a release without pulls
+     */
+    record Measured(AccessRate rate, boolean hasOlderPeer) implements TransferEffect {
         @Override
         public void accept(Visitor visitor) {
             visitor.measured(this);
