@@ -131,7 +131,7 @@ class PullTest {
                 .extracting(TransferEffect.Measured::hasOlderPeer)
                 .containsExactly(false);
         node.linkOpened(DOWN, Fixtures.node("c"), LinkRole.CHILD)
-                .frame(DOWN, new BulkFrame.HaveMap(map(), map(), false));
+                .frame(DOWN, new BulkFrame.HaveMap(map(), Bitmap.none(CoreProbe.PAGES), false));
         assertThat(node.take(UP, 2).after(1000).effects(TransferEffect.Measured.class))
                 .extracting(TransferEffect.Measured::hasOlderPeer)
                 .containsExactly(true);
