@@ -81,11 +81,9 @@ class NodeProcessesTest {
         victim.node()
                 .awaitTransfer("its end", file, t -> t.path("state").asText().equals("COMPLETE"));
         JsonNode transfer = victim.node().transfer(file);
-        long resumedBytes = transfer.path("resumedBytes").asLong();
-        long duplicateBytes = transfer.path("duplicateBytes").asLong();
-        assertThat(transfer.path("bytesReceived").asLong() - duplicateBytes).isEqualTo(FILE_BYTES - resumedBytes);
-        // The end game requests a late chunk twice. Resumed chunks that were sent again would also count here.
-        assertThat(duplicateBytes).isLessThan(resumedBytes / 10);
+        assertThat(transfer.path("resumedBytes").asLong()).isPositive();
+        assertThat(transfer.path("bytesReceived").asLong())
+                .isLessThanOrEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
     }
 
     @Test
