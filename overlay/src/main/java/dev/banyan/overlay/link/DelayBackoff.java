@@ -174,7 +174,7 @@ final class DelayBackoff {
         lastDelivered = delivered;
     }
 
-    /** Single packets make the delay of a slow link vary widely. A higher target also lets it gain on faster links . */
+    /** Single packets make the delay of a slow link vary widely. A higher target also lets it gain on faster links. */
     private long allowanceNanos(double delivered) {
         return hasDeepBuffer ? (long) (ALLOWANCE_NANOS * Math.sqrt(Math.min(1, SLOW_BYTES_PER_SECOND / delivered))) : 0;
     }

@@ -93,7 +93,6 @@ final class Puller {
     void update(Credit credit) {
         if (!isActive()) {
             source.paused();
-
             return;
         }
         boolean isNewPeriod = state.nowNanos >= periodEndsNanos;

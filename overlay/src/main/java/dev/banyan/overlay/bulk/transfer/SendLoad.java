@@ -44,11 +44,9 @@ final class SendLoad {
     private int idlePeriods;
     private double peakChunksPerPeriod;
     private double unitsPerPeriod;
-
     private int limitedHistory;
     private boolean saturated;
     private boolean backlogged;
-
     private boolean hasSlowRelay;
 
     SendLoad(TransferState state) {

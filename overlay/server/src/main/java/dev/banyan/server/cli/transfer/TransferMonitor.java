@@ -56,7 +56,6 @@ public final class TransferMonitor {
 
     /** As {@link #follow(AdminClient, SendReport)}, but uses the caller's progress display and handles no signals. */
     public void follow(AdminClient client, SendReport begun, Progress progress) {
-
         awaitResult(client, begun, () -> watch(client, begun, progress));
     }
 
