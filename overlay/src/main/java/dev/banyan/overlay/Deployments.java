@@ -117,7 +117,10 @@ public interface Deployments {
         throw unsupported();
     }
 
-    /** Has the members compare their files with the version ID. The stage completes when they have; modified copies are {@code DRIFTED}. */
+    /**
+     * Has the members compare their files with the version ID. The stage completes when they have; modified copies are {@code DRIFTED}. Members
+     * that are starting or activating are awaited for up to 30 s.
+     */
     CompletionStage<DeploymentStatus> verify(String name);
 
     /** Has the members verify their files, replace modified copies, and retry a failed activation, in batches. */

@@ -188,14 +188,16 @@ final class Followers {
                     : Report.of(Report.State.REFUSED, "banyan.bulk.receive-directory is not set there; set it");
         }
         boolean isAuthorised = context.settings().follows(probe.author());
+        // One snapshot decides both, so that a member which responds as a target has also taken up the request.
+        Standing standing = standing(key.name());
         FollowerRunner runner = runners.get(key.name());
         if (probe.verify()
                 && isAuthorised
                 && runner != null
-                && runner.standing().in(key.environment()).isPresent()) {
+                && standing.in(key.environment()).isPresent()) {
             runner.verify();
         }
-        Report report = standing(key.name()).respond(key.environment(), probe.selector(), probe.scope());
+        Report report = standing.respond(key.environment(), probe.selector(), probe.scope());
         if (isAuthorised || report.state() == Report.State.OTHER) {
             return report;
         }

@@ -13,6 +13,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -79,7 +80,7 @@ final class MemberSurveys {
         if (shared != null) {
             return shared;
         }
-        var unused = query(probes, timeout(context.host())).whenComplete((surveys, failure) -> {
+        var unused = query(probes, timeout(context.host()), List.of()).whenComplete((surveys, failure) -> {
             running.remove(probes);
             if (failure == null) {
                 result.complete(surveys);
@@ -99,12 +100,24 @@ final class MemberSurveys {
         if (rest.isZero() || Collections.disjoint(context.host().members(), survey.silent())) {
             return CompletableFuture.completedFuture(survey);
         }
-        return query(List.of(probe), rest).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
+        return query(List.of(probe), rest, List.of()).thenApply(surveys -> survey.updatedBy(surveys.get(0)));
     }
 
-    private CompletableFuture<List<Survey>> query(List<DeployMessages.Probe> probes, Duration timeout) {
+    /** Surveys these members and this one. Returns nothing if none of them is in the group. */
+    CompletableFuture<Optional<Survey>> askOnly(List<String> members, DeployMessages.Probe probe) {
+        List<String> known =
+                members.stream().filter(context.host().members()::contains).toList();
+        return known.isEmpty()
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : query(List.of(probe), timeout(context.host()), known)
+                        .thenApply(surveys -> Optional.of(surveys.get(0)));
+    }
+
+    /** @param members empty for all */
+    private CompletableFuture<List<Survey>> query(
+            List<DeployMessages.Probe> probes, Duration timeout, List<String> members) {
         return CompletableFuture.completedFuture(probes)
-                .thenCompose(all -> query.query(all, timeout, List.of()))
+                .thenCompose(all -> query.query(all, timeout, members))
                 .thenApply(answers -> IntStream.range(0, probes.size())
                         .mapToObj(index -> survey(probes.get(index), index, answers))
                         .toList());

@@ -4,10 +4,11 @@ import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.core.Driver;
 import dev.banyan.overlay.deploy.core.Ledger;
-import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.deploy.core.Verification;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Predicate;
@@ -115,13 +116,34 @@ final class StatusQueries {
     }
 
     CompletableFuture<DeploymentStatus> verify(DeploymentKey key) {
+        Verification verification = new Verification(context.host().nowNanos());
         return CompletableFuture.completedFuture(key)
                 .thenCompose(known -> surveys.ask(probe(key, true)))
-                .thenCompose(started -> poll(
-                        () -> surveys.ask(probe(key, false))
-                                .thenCompose(survey -> surveys.withLateMembers(probe(key, false), survey)),
-                        survey -> survey.with(Report.Flag.VERIFYING).isEmpty()))
-                .thenApply(survey -> view(key, survey).status());
+                .thenAccept(responses -> verification.requested(relative(key, responses)))
+                .thenCompose(started -> poll(() -> advance(key, verification), Optional::isPresent))
+                .thenApply(survey -> view(key, survey.orElseThrow()).status());
+    }
+
+    /** Surveys the members, and repeats the request for those that have missed it. Returns the survey if it is final. */
+    private CompletableFuture<Optional<Survey>> advance(DeploymentKey key, Verification verification) {
+        return surveys.ask(probe(key, false))
+                .thenCompose(survey -> surveys.withLateMembers(probe(key, false), survey))
+                .thenApply(survey -> relative(key, survey))
+                .thenCompose(survey -> {
+                    long nowNanos = context.host().nowNanos();
+                    if (verification.isFinished(nowNanos, survey)) {
+                        return CompletableFuture.completedFuture(Optional.of(verification.result(survey)));
+                    }
+                    return surveys.askOnly(verification.due(nowNanos, survey), probe(key, true))
+                            .thenApply(responses -> {
+                                responses.ifPresent(some -> verification.requested(relative(key, some)));
+                                return Optional.empty();
+                            });
+                });
+    }
+
+    private Survey relative(DeploymentKey key, Survey survey) {
+        return survey.relativeTo(ledger(key).head().orElseThrow());
     }
 
     /** Repeats a query until its result meets a condition. */

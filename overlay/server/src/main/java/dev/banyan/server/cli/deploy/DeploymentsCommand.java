@@ -13,6 +13,7 @@ import dev.banyan.server.cli.JvmSignals;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -34,6 +35,13 @@ import picocli.CommandLine.ScopeType;
         footer = {"banyan deployments", "banyan deployments shop --json", "banyan deployments shop --verify"})
 public final class DeploymentsCommand implements Runnable {
     private static final String NAME = "The name of the deployment.";
+
+    /** Members in these states have not read their files. */
+    private static final List<DeploymentStatus.MemberState> UNVERIFIED = List.of(
+            DeploymentStatus.MemberState.OFFLINE,
+            DeploymentStatus.MemberState.WAITING,
+            DeploymentStatus.MemberState.FETCHING,
+            DeploymentStatus.MemberState.ACTIVATING);
 
     private final Console console;
 
@@ -137,14 +145,16 @@ public final class DeploymentsCommand implements Runnable {
     }
 
     private void requireIntact(DeploymentReport report) {
-        List<DeploymentReport.Member> offline = report.in(DeploymentStatus.MemberState.OFFLINE);
         if (report.targets() > 0 && report.targets() == report.count(DeploymentStatus.MemberState.OFFLINE)) {
             throw new CommandFailedException(report.name()
                     + " was not verified, because no target responds; check 'banyan members" + node.typed() + "'");
         }
-        if (!offline.isEmpty()) {
-            console.note("banyan: " + report.name() + " was not verified on " + DeploymentText.names(offline)
-                    + " (offline)");
+        for (DeploymentStatus.MemberState state : UNVERIFIED) {
+            if (!report.in(state).isEmpty()) {
+                console.note("banyan: " + report.name() + " was not verified on "
+                        + DeploymentText.names(report.in(state)) + " ("
+                        + state.name().toLowerCase(Locale.ROOT) + ")");
+            }
         }
         List<DeploymentReport.Member> bad = DeploymentText.troubled(report);
         if (!bad.isEmpty()) {

@@ -49,6 +49,26 @@ class DeployRecoveryTest {
     }
 
     @Test
+    void aMemberThatHasJustStartedIsVerified() throws IOException {
+        try (DeployCluster cluster = new DeployCluster(root)) {
+            String member = DeployCluster.ISSUER;
+            cluster.nodes.stop(member);
+            cluster.nodes.start(member, "banyan.labels.role=web");
+            cluster.awaitMembers(member, 1);
+            cluster.deploy(cluster.build("shop", "1")).succeeds();
+            cluster.nodes.stop(member);
+            Files.writeString(cluster.received(member, "shop/version"), "X\n");
+            cluster.nodes.start(member, "banyan.labels.role=web");
+            cluster.awaitMembers(member, 1);
+
+            Run verified = cluster.run("deployments", "shop", "--verify");
+
+            verified.fails("shop is not intact on issuer");
+            assertThat(verified.out()).containsPattern("drifted +1: issuer");
+        }
+    }
+
+    @Test
     void theyAlsoConvergeAfterTheDeployersCertificateHasExpired() throws IOException {
         try (DeployCluster cluster = new DeployCluster(root, "--certificate-lifetime", "20s")) {
             addAll(cluster);

@@ -1,0 +1,78 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.List;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Tracks which targets have taken up a request to verify their files. A member that is starting or activating ignores the request, and a silent one may
+ * never have received it, so their later reports say nothing about their files. All surveys must be {@link Survey#relativeTo relative to} the head.
+ *
+ * <p>Not thread-safe.
+ */
+public final class Verification {
+    /** The most members that one repeated request names. */
+    private static final int REPEATED_MAX = 200;
+
+    private final Set<String> accepted = new TreeSet<>();
+    private final long deadlineNanos;
+
+    /** Members that cannot verify yet get {@link Driver#SILENCE} from now. */
+    public Verification(long nowNanos) {
+        this.deadlineNanos = nowNanos + Driver.SILENCE.toNanos();
+    }
+
+    /** Records the responses to a request to verify. */
+    public void requested(Survey responses) {
+        responses.targets().forEach((member, report) -> {
+            if (canVerify(report)) {
+                accepted.add(member);
+            }
+        });
+    }
+
+    /** The members that need the request again. */
+    public List<String> due(long nowNanos, Survey survey) {
+        return nowNanos >= deadlineNanos
+                ? List.of()
+                : missed(survey).limit(REPEATED_MAX).toList();
+    }
+
+    /** Whether the survey is final. */
+    public boolean isFinished(long nowNanos, Survey survey) {
+        boolean awaitsMember = missed(survey).findAny().isPresent()
+                || !survey.in(Report.State.BEHIND).isEmpty()
+                || !survey.in(Report.State.ACTIVATING).isEmpty();
+        return survey.with(Report.Flag.VERIFYING).isEmpty() && (!awaitsMember || nowNanos >= deadlineNanos);
+    }
+
+    /** The survey in which the members that never took up the request are silent, so that they do not pass as verified. */
+    public Survey result(Survey survey) {
+        List<String> missed = missed(survey).toList();
+        SortedMap<String, Report> reports = new TreeMap<>(survey.reports());
+        missed.forEach(reports::remove);
+        return new Survey(
+                reports,
+                Stream.concat(survey.silent().stream(), missed.stream())
+                        .sorted()
+                        .toList(),
+                survey.sites(),
+                survey.matches());
+    }
+
+    private Stream<String> missed(Survey survey) {
+        return survey.targets().entrySet().stream()
+                .filter(target -> canVerify(target.getValue()) && !accepted.contains(target.getKey()))
+                .map(target -> target.getKey());
+    }
+
+    private static boolean canVerify(Report report) {
+        return switch (report.state()) {
+            case OTHER, REFUSED, BEHIND, WAITING, FETCHING, ACTIVATING -> false;
+            case STAGED, CURRENT, DRIFTED, FAILED, UNCHANGED -> true;
+        };
+    }
+}
