@@ -1,8 +1,8 @@
 package dev.banyan.overlay.deploy.core;
 
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -52,7 +52,7 @@ public final class Verification {
     /** The survey in which the members that never took up the request are silent, so that they do not pass as verified. */
     public Survey result(Survey survey) {
         List<String> missed = missed(survey).toList();
-        SortedMap<String, Report> reports = new TreeMap<>(survey.reports());
+        NavigableMap<String, Report> reports = new TreeMap<>(survey.reports());
         missed.forEach(reports::remove);
         return new Survey(
                 reports,
