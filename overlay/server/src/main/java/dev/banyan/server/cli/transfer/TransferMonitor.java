@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.transfer;
 
+import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.cli.CommandFailedException;
@@ -170,10 +171,7 @@ public final class TransferMonitor {
                 (complete(report) && report.succeeded() == report.members()) || report.succeeded() >= wait.members();
         console.print(console.styled(enough ? "fg(green)" : "fg(red)", line));
         CrossSiteText.of(report.crossSite()).ifPresent(text -> console.note("banyan: " + text));
-        if (complete(report)
-                && report.bytesSent() == 0
-                && report.fileBytes() > ANNOUNCED_BYTES_MAX
-                && !isPatched(report)) {
+        if (complete(report) && report.fileBytes() > ANNOUNCED_BYTES_MAX && hadContent(report)) {
             console.note("banyan: no data was sent: the recipients already had this content");
         } else {
             SavingsText.of(report.savings()).ifPresent(text -> console.note("banyan: " + text));
@@ -192,9 +190,11 @@ public final class TransferMonitor {
                 .forEach(missing -> console.print("  " + missing));
     }
 
-    /** A patch travels in a transfer of its own. */
-    private static boolean isPatched(SendReport report) {
-        return report.savings() != null && report.savings().patchBytes() > 0;
+    /** An idle source proves nothing by itself: recipients supply each other, and a patch travels in a transfer of its own. */
+    private static boolean hadContent(SendReport report) {
+        Savings savings = report.savings();
+        return report.bytesSent() == 0
+                && (savings == null || savings.reuseBytes() >= report.members() * report.fileBytes());
     }
 
     private static boolean complete(SendReport report) {

@@ -3,6 +3,8 @@ package dev.banyan.server.cli.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.Savings;
 import dev.banyan.server.admin.json.HookLine;
 import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.SendReport.Missing;
@@ -14,9 +16,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("long")
 class SendCommandTest extends AdminCommandTest {
@@ -90,6 +95,21 @@ class SendCommandTest extends AdminCommandTest {
                 .asString()
                 .matches("sending: 20 %, [0-9.]+ ([kMG]B|bytes)/s per recipient, 0 of 4 verified");
         assertThat(recorded.err()).contains("sending: 80 %", "sending: 100 %", "4 of 4 verified");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"4, true", "3, false"})
+    void anIdleSourceSaysThatNoDataWasSentOnlyIfEveryRecipientHadTheContent(int hadIt, boolean isSaid)
+            throws IOException {
+        JsonMapper mapper = new JsonMapper();
+        ObjectNode end = (ObjectNode) mapper.readTree(json(report(4, 4, 0, 4 * FILE_BYTES, true, null, List.of())));
+        end.put("bytesSent", 0).set("savings", mapper.valueToTree(new Savings(0, hadIt * FILE_BYTES, 0, Map.of(), 0)));
+        admin.answers(SEND, 202, json(begun())).answers(LOOK, 200, end.toString());
+
+        assertThat(run("send", "README.md")).isEqualTo(ExitCode.OK);
+        assertThat(recorded.err().contains("no data was sent"))
+                .as(recorded.err())
+                .isEqualTo(isSaid);
     }
 
     @Test
