@@ -43,8 +43,8 @@ public final class CongestionCheck {
         String allow = "'sysctl -w net.ipv4.tcp_allowed_congestion_control=\"" + String.join(" ", allowed) + " " + name
                 + "\"'";
         if (!available.contains(name)) {
-            return Optional.of(
-                    "the kernel has not loaded it; as root on the host, run 'modprobe tcp_" + name + "' and " + allow);
+            return Optional.of("the kernel offers only " + String.join(", ", available)
+                    + "; if the name is right, as root on the host, run 'modprobe tcp_" + name + "' and " + allow);
         }
         return process.filter(pid -> isNetworkAdmin(pid, machine)).isPresent()
                 ? Optional.empty()
