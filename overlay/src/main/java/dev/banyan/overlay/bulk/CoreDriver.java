@@ -55,6 +55,11 @@ final class CoreDriver {
         return core.header();
     }
 
+    /** See {@link TransferCore#isAtCopiesCap}. */
+    boolean isAtCopiesCap() {
+        return core.isAtCopiesCap();
+    }
+
     /** Whether the transfer has ended on this node. Further inputs are ignored. */
     boolean isOver() {
         return over;

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  *
  * @param heldBytes the content that the node can serve
  * @param chunkBytes the resolution of all byte counts and rates; 0 in {@link #NONE}
- * @param waitsFor {@link #CPU}, {@link #DISK}, {@link #INPUT}, or empty
+ * @param waitsFor {@link #CPU}, {@link #DISK}, {@link #INPUT}, {@link #COPIES_CAP}, or empty
  * @param receiveLimit the setting that throttled reception; empty if none did
  * @param sentBytesPerSecond to all peers, before compression
  * @param peakSentBytesPerSecond the highest such rate in this transfer
@@ -30,6 +30,7 @@ public record TransferSample(
     public static final String CPU = "cpu";
     public static final String DISK = "disk";
     public static final String INPUT = "input";
+    public static final String COPIES_CAP = "banyan.bulk.max-source-copies";
 
     static final int PEERS_MAX = 64;
 

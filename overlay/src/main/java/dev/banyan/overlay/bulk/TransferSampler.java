@@ -192,7 +192,10 @@ final class TransferSampler {
             if (waits.exceeds(TransferSample.DISK, SATURATED * polls)) {
                 return diskCpu.nanos() > MOSTLY * elapsedNanos ? TransferSample.CPU : TransferSample.DISK;
             }
-            return waits.exceeds(TransferSample.INPUT, MOSTLY * polls) ? TransferSample.INPUT : "";
+            if (waits.exceeds(TransferSample.INPUT, MOSTLY * polls)) {
+                return TransferSample.INPUT;
+            }
+            return parts.driver().isAtCopiesCap() ? TransferSample.COPIES_CAP : "";
         }
     }
 }

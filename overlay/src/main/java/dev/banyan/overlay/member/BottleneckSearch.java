@@ -62,7 +62,15 @@ final class BottleneckSearch {
     static Result of(String member, String source, Map<String, TransferSample> samples) {
         BottleneckSearch search = new BottleneckSearch(member, source, samples);
         Bottleneck found = search.lacks(Stream.of(member, source)) ? search.unknown() : search.examine(member);
-        return new Result(found, List.copyOf(search.wanted));
+        return new Result(search.orCopiesCap(found), List.copyOf(search.wanted));
+    }
+
+    /** Without its cap, the source would make up for the full uplink of a relay. */
+    private Bottleneck orCopiesCap(Bottleneck found) {
+        boolean isCapped = found.cause() == Cause.UPLINK
+                && !found.node().equals(source)
+                && sample(source).waitsFor().equals(TransferSample.COPIES_CAP);
+        return isCapped ? limit(source, TransferSample.COPIES_CAP) : found;
     }
 
     private boolean lacks(Stream<String> nodes) {
@@ -84,6 +92,9 @@ final class BottleneckSearch {
         }
         if (!own.receiveLimit().isEmpty()) {
             return limit(node, own.receiveLimit());
+        }
+        if (received(own) == 0 && sample(source).equals(TransferSample.NONE)) {
+            return overload(node).orElseGet(() -> at(Cause.UNKNOWN, source));
         }
         return atSource(own).or(() -> overload(node)).orElseGet(() -> amongSuppliers(node, own));
     }

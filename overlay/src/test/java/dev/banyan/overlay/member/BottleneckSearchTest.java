@@ -87,6 +87,21 @@ class BottleneckSearchTest {
     }
 
     @Test
+    void aStalledMemberNamesTheSourceThatDoesNotRespond() {
+        node("m", 0, "", from("a", 0));
+        assertThat(found()).isEqualTo("unknown (no measurements from s)");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'', the uplink of a", "banyan.bulk.max-source-copies, banyan.bulk.max-source-copies on s"})
+    void theCapIsNamedIfItKeepsTheSourceFromHelpingAFullRelay(String source, String expected) {
+        node("s", 9000, source, to("a", 0));
+        node("a", 9000, "", backlog("m", 500, ""), backlog("b", 500, ""));
+        node("m", 0, "", from("a", 500));
+        assertThat(found()).isEqualTo(expected);
+    }
+
+    @Test
     void membersThatSupplyEachOtherEndTheSearch() {
         node("a", 0, "", from("m", 50));
         node("m", 0, "", from("a", 50));

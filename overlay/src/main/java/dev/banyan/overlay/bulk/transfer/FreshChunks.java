@@ -148,6 +148,11 @@ final class FreshChunks {
         return ((fresh.isEmpty() && !awaitsPage) || !isRelay(link)) && isWithinCap(pulledBytes);
     }
 
+    /** Whether a dealing source would decline pulls because of its cap. */
+    boolean isCapped() {
+        return dealing && !isWithinCap(pulledBytes);
+    }
+
     private boolean isWithinCap(long extraBytes) {
         double copies = state.settings.sourceCopiesMax();
         return copies == 0 || extraBytes + state.header.chunkBytes() <= (copies - 1) * state.chunks.verifiedBytes();

@@ -169,6 +169,11 @@ public final class TransferCore {
         return state.windowBytes();
     }
 
+    /** Whether this node is a source whose relays have fallen behind, and that has sent as many further copies as it may. */
+    public boolean isAtCopiesCap() {
+        return state.fresh.isCapped();
+    }
+
     /** What was counted so far. */
     public TransferStats stats() {
         return state.counters.snapshot();

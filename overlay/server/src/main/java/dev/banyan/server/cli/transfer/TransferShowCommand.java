@@ -54,13 +54,19 @@ final class TransferShowCommand implements Runnable {
                 found.transfer(),
                 found.members(),
                 found.crossSite() == null ? null : parent.client().links(id).crossSite(),
-                found.transfer().outcome() == null ? bottleneck() : null);
+                isRunning(found) ? bottleneck() : null);
         if (json) {
             console.printJson(found);
         } else {
             RecipientsText.of(found, console.resultColumns(), new Listing(console.outIsTerminal() && !all))
                     .forEach(console::print);
         }
+    }
+
+    /** A download has an outcome as soon as this node has the file, while it may still supply others. */
+    private static boolean isRunning(TransferMembers found) {
+        return found.transfer().outcome() == null
+                || found.members().stream().anyMatch(member -> member.state().equals("RECEIVING"));
     }
 
     private BottleneckReport.@Nullable Finding bottleneck() {

@@ -100,7 +100,9 @@ export class TransfersView {
     }
 
     #bottleneck(transfer) {
-        const found = runs(transfer) && this.#measured?.id === transfer.id && this.#measured.bottleneck;
+        // A download has an outcome as soon as this node has the file, while it may still supply others.
+        const awaited = runs(transfer) || (isOwn(transfer) && transfer.receivers.verified < transfer.receivers.members);
+        const found = awaited && this.#measured?.id === transfer.id && this.#measured.bottleneck;
         if (!found) return [];
         return [...(isOwn(transfer) ? [`slowest: ${found.member}`] : []), `bottleneck: ${found.description}`];
     }

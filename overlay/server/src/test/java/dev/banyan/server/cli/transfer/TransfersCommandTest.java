@@ -134,6 +134,25 @@ class TransfersCommandTest extends AdminCommandTest {
     }
 
     @Test
+    void showsTheBottleneckOfADownloadThatOnlyThisNodeHasFinished() {
+        String path = "GET /v1/transfers/node-1/17/1/";
+        admin.answers(
+                path + "members",
+                200,
+                "{\"transfer\":" + COMPLETE.replace("PARTIAL", "COMPLETE")
+                        + ",\"members\":[{\"member\":\"b\",\"state\":\"RECEIVING\",\"verifiedBytes\":1,\"detail\":\"\"}]}");
+        admin.answers(
+                path + "bottleneck",
+                200,
+                "{\"bottleneck\":{\"member\":\"b\",\"cause\":\"UPLINK\",\"node\":\"node-1\",\"peer\":\"\",\"limit\":\"\","
+                        + "\"description\":\"the uplink of node-1\"}}");
+
+        assertThat(run("transfers", "show", "node-1/17/1")).isEqualTo(ExitCode.OK);
+
+        assertThat(recorded.out()).contains("  slowest: b; bottleneck: the uplink of node-1\n");
+    }
+
+    @Test
     void aRecipientShowsOnlyItselfAndNamesTheSource() {
         admin.answers(
                 "GET /v1/transfers/node-22/17/1/members",
