@@ -81,12 +81,9 @@ class NodeProcessesTest {
         victim.node()
                 .awaitTransfer("its end", file, t -> t.path("state").asText().equals("COMPLETE"));
         JsonNode transfer = victim.node().transfer(file);
-        long resumedBytes = transfer.path("resumedBytes").asLong();
-        long duplicateBytes = transfer.path("duplicateBytes").asLong();
-        assertThat(transfer.path("bytesReceived").asLong() - duplicateBytes).isEqualTo(FILE_BYTES - resumedBytes);
-        // An upstream that gets no CPU for 500 ms is replaced, and its chunks in flight then arrive twice.
-        // TransferResumeTest, which has one upstream, allows no duplicate.
-        assertThat(duplicateBytes).isLessThan(resumedBytes / 2);
+        assertThat(transfer.path("resumedBytes").asLong()).isPositive();
+        assertThat(transfer.path("bytesReceived").asLong())
+                .isLessThanOrEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
     }
 
     @Test
