@@ -41,8 +41,6 @@ final class RootHeartbeatWave implements SimTree.Beacons {
     /** The beacons per second that are counted for each node that hears a stream, by index. */
     private final TreeMap<Integer, Double> counted = new TreeMap<>();
 
-    /** The rate of the sender of the current beacon. */
-    private double perSecond;
     /** The root that has sent the current beacon. */
     private Optional<NodeId> root = Optional.empty();
 
@@ -78,7 +76,7 @@ final class RootHeartbeatWave implements SimTree.Beacons {
             watch(from, source, sender.attachment().heartbeatSlackNanos());
         }
         visited.clear();
-        perSecond = SECOND_NANOS / sender.attachment().heartbeatIntervalNanos();
+
         tell(sender, child, SimNames.index(child), stream);
         tellWaiting(stream);
     }
@@ -140,6 +138,7 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         }
         boolean heardBefore = node.attachment().stream() != null;
         boolean news = node.hear(stream, from);
+        double perSecond = SECOND_NANOS / node.attachment().heartbeatIntervalNanos();
         double before = heardBefore ? counted.getOrDefault(index, 0.0) : 0;
         if (node.attachment().stream() == stream && perSecond != before) {
             counted.put(index, perSecond);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The mail links of a simulated node that accepts no connections: it only hears from nodes that it has written to recently. */
+/** The mail links of a simulated node. It hears from nodes that can connect to it, and from those to which it has recently connected itself. */
 final class SimFirewall {
     /** As long as a real node keeps a silent mail link open. */
     private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
@@ -13,10 +13,23 @@ final class SimFirewall {
     /** When the link to each node, by index, was last used. */
     private final TreeMap<Integer, Long> usedNanos = new TreeMap<>();
 
+    private final int self;
+    private final SimReachability network;
+
+    SimFirewall(int self, SimReachability network) {
+        this.self = self;
+        this.network = network;
+    }
+
+    /** Whether that node can open a connection to this one. */
+    boolean accepts(int from) {
+        return network.canDial(from, self);
+    }
+
     /** Opens a link to the recipient of each datagram among the effects. */
     void sent(long nowNanos, List<SimEffect> effects) {
         for (SimEffect effect : effects) {
-            if (effect instanceof SimEffect.SendDatagram datagram) {
+            if (effect instanceof SimEffect.SendDatagram datagram && network.canDial(self, datagram.to())) {
                 usedNanos.put(datagram.to(), nowNanos);
             }
         }
@@ -24,6 +37,8 @@ final class SimFirewall {
 
     /** Whether a datagram from that node arrives. */
     boolean admits(long nowNanos, int from) {
-        return usedNanos.computeIfPresent(from, (node, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null) != null;
+        return accepts(from)
+                || usedNanos.computeIfPresent(from, (node, used) -> nowNanos - used < IDLE_NANOS ? nowNanos : null)
+                        != null;
     }
 }

@@ -5,7 +5,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.StreamId;
-import dev.banyan.overlay.seed.core.SeedAddress;
+import dev.banyan.overlay.seed.core.RememberedNetwork;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.attach.AttachSettings;
@@ -14,6 +14,7 @@ import dev.banyan.tree.member.BuilderCore;
 import dev.banyan.tree.member.BuilderSettings;
 import dev.banyan.tree.nice.Nice;
 import dev.banyan.tree.nice.NiceSettings;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.IntFunction;
+import java.util.function.IntPredicate;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -73,13 +75,15 @@ public final class SimGroup {
     private int[] addresses = new int[64];
 
     /** What each node has saved for its next start, by index. */
-    private final TreeMap<Integer, List<SeedAddress>> remembered = new TreeMap<>();
+    private final TreeMap<Integer, RememberedNetwork> remembered = new TreeMap<>();
     /** Empty if all nodes are core nodes. */
     private List<Integer> cores = List.of();
 
     private SimValues values = SimValues.UNSEEN;
     private SimTraffic traffic = SimTraffic.UNSEEN;
     private IntFunction<Site> labels = index -> Site.NONE;
+    private IntPredicate metered = index -> false;
+    private SimReachability network = SimReachability.FULL;
     private int incarnations;
     private long ages;
     private int roundsWithoutNews;
@@ -169,7 +173,8 @@ public final class SimGroup {
                         Rank.of(rootPreference, settings.fanOut(), ++ages, id),
                         settings.fanOut(),
                         Integer.toString(index))
-                .in(labels.apply(index));
+                .in(labels.apply(index))
+                .with(new Connectivity("", metered.test(index)));
         RandomGenerator random = new SplittableRandom(simulation.seed() * 31 + incarnations);
         SimNode node = new SimNode(
                 self,
@@ -191,12 +196,21 @@ public final class SimGroup {
         Optional<SimSeeds.Setup> seeds = cores.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new SimSeeds.Setup(
-                        cores, remembered.getOrDefault(index, List.of()), saved -> remembered.put(index, saved)));
+                        cores,
+                        remembered.getOrDefault(index, RememberedNetwork.NONE),
+                        saved -> remembered.put(index, saved),
+                        network,
+                        metered.test(index)));
+        SimReachability around = network;
+        Optional<SimFirewall> firewall = firewalled || !around.equals(SimReachability.FULL)
+                ? Optional.of(
+                        new SimFirewall(index, (from, to) -> around.canDial(from, to) && !(firewalled && to == index)))
+                : Optional.empty();
         if (id.isEdge()) {
-            return new SimNode.Bootstrap(List.of(), seeds, firewalled);
+            return new SimNode.Bootstrap(List.of(), seeds, firewall);
         }
         membership.add(id);
-        return new SimNode.Bootstrap(membership.contactsOf(id), seeds, false);
+        return new SimNode.Bootstrap(membership.contactsOf(id), seeds, firewall);
     }
 
     /** Ends a node without a farewell; the membership notices later. */
@@ -266,6 +280,16 @@ public final class SimGroup {
     /** Sets the site labels, by index, of the nodes that start from now on. */
     public void labelSites(IntFunction<Site> sites) {
         labels = sites;
+    }
+
+    /** Sets which of the nodes that start from now on have {@code banyan.link.metered}, by index. */
+    public void meter(IntPredicate nodes) {
+        metered = nodes;
+    }
+
+    /** Sets which connections are possible. Call it before the first node joins; core nodes must reach each other. */
+    public void restrict(SimReachability reachability) {
+        network = reachability;
     }
 
     /** The server outside the group. */

@@ -101,7 +101,7 @@ public final class SimNode implements SimProcess {
     /** Null in a group without edge nodes. */
     private final @Nullable SimSeeds seeds;
 
-    /** Null if the node accepts connections. */
+    /** Null if the node accepts all connections. */
     private final @Nullable SimFirewall firewall;
 
     private final Surroundings surroundings;
@@ -118,9 +118,9 @@ public final class SimNode implements SimProcess {
      *
      * @param cluster the cluster's list when a core node starts, oldest first, including that node; empty for an edge node
      * @param seeds empty in a group without edge nodes
-     * @param firewalled whether no other node can connect to this one
+     * @param firewall empty if all nodes can connect to this one
      */
-    record Bootstrap(List<NodeId> cluster, Optional<SimSeeds.Setup> seeds, boolean firewalled) {}
+    record Bootstrap(List<NodeId> cluster, Optional<SimSeeds.Setup> seeds, Optional<SimFirewall> firewall) {}
 
     SimNode(
             Member self,
@@ -131,7 +131,7 @@ public final class SimNode implements SimProcess {
             RandomGenerator random,
             Surroundings surroundings) {
         this.contacts = List.copyOf(bootstrap.cluster());
-        this.firewall = bootstrap.firewalled() ? new SimFirewall() : null;
+        this.firewall = bootstrap.firewall().orElse(null);
         this.surroundings = surroundings;
         this.shell = new SimShell(self.id(), surroundings.sizes());
         LivenessSettings liveness = settings.liveness();
@@ -150,7 +150,7 @@ public final class SimNode implements SimProcess {
                 new SimTransfers(shell, group, links, settings, random, surroundings.origin(), surroundings.traffic());
         this.seeds = bootstrap
                 .seeds()
-                .map(setup -> new SimSeeds(shell, setup, random, members -> group.introduced(shell.now(), members)))
+                .map(setup -> new SimSeeds(shell, setup, random, group))
                 .orElse(null);
     }
 
@@ -301,8 +301,10 @@ public final class SimNode implements SimProcess {
         }
         if (datagram.message() instanceof SimWire.Mail mail) {
             received(mail);
-        } else if (seeds != null) {
-            seeds.received((SimWire.Seed) datagram.message());
+        } else if (seeds != null && datagram.message() instanceof SimWire.Seed mail) {
+            seeds.received(mail);
+        } else if (seeds != null && (firewall == null || firewall.accepts(datagram.from()))) {
+            seeds.received((SimWire.DialBack) datagram.message());
         }
     }
 
@@ -355,8 +357,9 @@ public final class SimNode implements SimProcess {
             SimWire.Hello hello = (SimWire.Hello) event.hello();
             if (!hello.to().isDialable()) {
                 throw new IllegalStateException(hello.from() + " has dialled " + hello.to() + ", which only dials out");
-            } else if (firewall != null) {
-                shell.refuse(event.link(), "blocked by a firewall");
+            } else if (firewall != null && !firewall.accepts(SimNames.index(hello.from()))) {
+                // Dropped, so that the dial times out.
+                return true;
             } else if (!hello.to().equals(shell.id)) {
                 shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
             } else if (hello.kind() instanceof LinkKind.Tree kind) {

@@ -1,6 +1,8 @@
 package dev.banyan.sim;
 
+import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.seed.core.RememberedNetwork;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import dev.banyan.overlay.seed.core.SeedCore;
 import dev.banyan.overlay.seed.core.SeedMessage;
@@ -18,10 +20,15 @@ final class SimSeeds implements SeedCore.Actions {
      * The configuration and the state directory of a node.
      *
      * @param cores the indices of the core nodes, which are the seeds of every edge node
-     * @param remembered the link addresses that the node's previous incarnation saved
-     * @param remember saves them
+     * @param remembered what the node's previous incarnation saved
+     * @param remember saves that
      */
-    record Setup(List<Integer> cores, List<SeedAddress> remembered, Consumer<List<SeedAddress>> remember) {}
+    record Setup(
+            List<Integer> cores,
+            RememberedNetwork remembered,
+            Consumer<RememberedNetwork> remember,
+            SimReachability network,
+            boolean metered) {}
 
     /** A cluster without released nodes. */
     private record OpenCluster(List<Core> cores) implements CoreCluster {
@@ -45,32 +52,35 @@ final class SimSeeds implements SeedCore.Actions {
 
     private final SimShell shell;
     private final Setup setup;
-    private final Consumer<List<NodeId>> introduced;
+    private final GroupCore group;
     private final SeedCore core;
 
     /** Cached, because the node is asked for it after every event. */
     private long wakeNanos = Long.MAX_VALUE;
 
-    /** @param introduced passes members to the node's group */
-    SimSeeds(SimShell shell, Setup setup, RandomGenerator random, Consumer<List<NodeId>> introduced) {
+    SimSeeds(SimShell shell, Setup setup, RandomGenerator random, GroupCore group) {
         this.shell = shell;
         this.setup = setup;
-        this.introduced = introduced;
+        this.group = group;
         List<CoreCluster.Core> cores = setup.cores().stream()
                 .map(index -> new CoreCluster.Core(SimNames.name(index), index.toString(), SimNames.linkAddress(index)))
                 .toList();
         boolean edge = shell.id.isEdge();
         this.core = new SeedCore(
                 new SeedCore.Start(
-                        SimNames.linkAddress(shell.index),
+                        shell.id.isDialable() ? SimNames.linkAddress(shell.index) : NodeId.OUTBOUND,
                         edge ? cores.stream().map(CoreCluster.Core::linkAddress).toList() : List.of(),
                         setup.remembered(),
-                        edge ? Optional.empty() : Optional.of(new OpenCluster(cores))),
+                        edge ? Optional.empty() : Optional.of(new OpenCluster(cores)),
+                        setup.metered()),
                 random,
                 this);
     }
 
     void start() {
+        if (!core.publicAddress().isEmpty()) {
+            natTested(core.publicAddress());
+        }
         tell(() -> core.joined(shell.now(), GROUP, shell.id));
     }
 
@@ -83,7 +93,15 @@ final class SimSeeds implements SeedCore.Actions {
     }
 
     void received(SimWire.Seed mail) {
-        tell(() -> core.received(shell.now(), mail.from(), mail.message()));
+        int from = SimNames.index(mail.from());
+        SeedCore.Endpoints endpoints = new SeedCore.Endpoints(
+                Integer.toString(shell.index),
+                setup.network().translated(from, shell.index).orElse(Integer.toString(from)));
+        tell(() -> core.received(shell.now(), mail.from(), endpoints, mail.message()));
+    }
+
+    void received(SimWire.DialBack test) {
+        tell(() -> core.dialledBack(shell.now(), test.from()));
     }
 
     void tick() {
@@ -117,13 +135,24 @@ final class SimSeeds implements SeedCore.Actions {
     }
 
     @Override
-    public void introduced(String group, List<NodeId> members) {
-        shell.after(0, () -> introduced.accept(members));
+    public void introduced(String name, List<NodeId> members) {
+        shell.after(0, () -> group.introduced(shell.now(), members));
     }
 
     @Override
-    public void remember(List<SeedAddress> addresses) {
-        setup.remember().accept(addresses);
+    public void dialBack(NodeId node) {
+        shell.add(new SimEffect.SendDatagram(
+                SimNames.index(node), new SimWire.DialBack(shell.id), SimWire.DialBack.BYTES));
+    }
+
+    @Override
+    public void natTested(String publicAddress) {
+        shell.after(0, () -> group.natTested(shell.now(), publicAddress));
+    }
+
+    @Override
+    public void remember(RememberedNetwork network) {
+        setup.remember().accept(network);
     }
 
     @Override

@@ -211,11 +211,12 @@ public final class SimTransfers implements SimTransfer.Listener {
         }
     }
 
-    /** @param refused whether the peer has answered a dial with a refusal; a peer that does not answer is lost */
+    /** @param refused whether the peer has answered a dial with a refusal; a peer that does not answer is unreachable */
     void closed(long link, boolean processGone, boolean refused) {
         Dial dial = dials.remove(link);
         if (dial != null) {
-            TransferCoordinator.Closing closing = SimTransfer.closing(!refused);
+            TransferCoordinator.Closing closing =
+                    refused ? TransferCoordinator.Closing.ORDERLY : TransferCoordinator.Closing.UNREACHABLE;
             tell((directory, now) -> directory.bulkLinkClosed(now, dial.id(), dial.peer(), closing));
         } else {
             owner(link).ifPresent(t -> t.closed(link, processGone));

@@ -286,6 +286,7 @@ final class SimTree implements GroupActions, TransferActions, StateActions, SimL
         At at = at(number);
         if (at != null) {
             simLinks.pace(at.link, keepAliveNanos);
+            tellChildrenOfBeacons();
         }
     }
 

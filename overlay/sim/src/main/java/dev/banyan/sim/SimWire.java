@@ -61,6 +61,11 @@ sealed interface SimWire {
         }
     }
 
+    /** A seed's test connection. It arrives only if the seed can dial the node. */
+    record DialBack(NodeId from) implements SimWire {
+        static final int BYTES = FRAME_BYTES + 64;
+    }
+
     /**
      * The first message of a dialler.
      *

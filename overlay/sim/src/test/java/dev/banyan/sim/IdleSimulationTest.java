@@ -150,8 +150,8 @@ class IdleSimulationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"message", "file", "question", "value", "join"})
-    void anyUseWakesTheWholeGroupWithoutAFalseAlarm(String use) {
+    @ValueSource(strings = {"message", "file", "join"})
+    void aUseThatConcernsAllMembersWakesAllLinksWithoutAFalseAlarm(String use) {
         SimGroup group = idle(1, LAN);
         List<NodeId> orphans = new ArrayList<>();
         group.observe((now, node, event) -> {
@@ -164,8 +164,6 @@ class IdleSimulationTest {
         switch (use) {
             case "message" -> group.publish(group.openPublisher(leaf, TOPIC, 1), 1, 100, false);
             case "file" -> group.send(leaf, 100_000, 16_384, 1);
-            case "question" -> group.ask(leaf, 1, Duration.ofSeconds(1));
-            case "value" -> group.put(leaf, "table", Optional.of(new Value(new byte[1])));
             default -> group.join(MEMBERS, 0);
         }
 
@@ -173,6 +171,70 @@ class IdleSimulationTest {
         group.simulation().runFor(Duration.ofSeconds(30));
         assertThat(group.alive()).allMatch(node -> node.attachment().isIdle());
         assertThat(orphans).isEmpty();
+    }
+
+    /** The member and its ancestors. */
+    private static List<Integer> pathToRoot(SimGroup group, int member) {
+        List<Integer> path = new ArrayList<>(List.of(member));
+        group.node(member)
+                .orElseThrow()
+                .attachment()
+                .parent()
+                .ifPresent(parent -> path.addAll(pathToRoot(group, SimNames.index(parent))));
+        return path;
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"message", "question", "value"})
+    void linksThatTheDataDoesNotNeedStayIdle(String use) {
+        SimGroup group = idle(1, LAN);
+        int leaf = leaf(group);
+        StreamId stream = group.openPublisher(leaf, "unrelated", 1);
+        for (int round = 1; round <= 8; round++) {
+            switch (use) {
+                case "message" -> group.publish(stream, 1, 100, false);
+                case "question" -> group.ask(leaf, round, Duration.ofSeconds(1));
+                default -> group.put(leaf, "table", Optional.of(new Value(new byte[round])));
+            }
+            group.simulation().runFor(Duration.ofSeconds(15));
+            assertThat(group.alive().stream()
+                            .filter(node -> !node.attachment().isIdle())
+                            .map(IdleSimulationTest::index))
+                    .containsExactlyInAnyOrderElementsOf(pathToRoot(group, leaf));
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMeteredLinkNeverWakesAndFindsAFrozenParentWithinThirtySeconds(boolean inbound) {
+        OutboundGroup members = new OutboundGroup(1, 3, 0, IdleSimulationTest.class).formTree();
+        SimGroup group = members.group;
+        group.meter(index -> index == 3);
+        NodeId metered = inbound ? group.join(3, 0) : group.joinOutbound(3);
+        members.awaitOneTree(Duration.ofSeconds(5));
+        group.subscribe(3, 1, TOPIC, StartAt.LATEST, SlowPolicy.DEMOTE);
+        StreamId stream = group.openPublisher(members.parentOf(3), TOPIC, 1);
+        group.simulation().runFor(Duration.ofMinutes(1));
+        members.events.clear();
+        for (int round = 0; round < 20; round++) {
+            group.publish(stream, 1, 100, false);
+            group.simulation().runFor(Duration.ofSeconds(15));
+            assertThat(members.node(3).attachment().heartbeatIntervalNanos())
+                    .isEqualTo(Duration.ofSeconds(50).toNanos());
+        }
+        assertThat(members.events).noneMatch(TreeEvent.Orphaned.class::isInstance);
+
+        int parent = members.parentOf(3);
+        group.simulation().freeze(parent);
+        within(
+                group,
+                Duration.ofSeconds(30),
+                () -> group.node(metered)
+                        .orElseThrow()
+                        .attachment()
+                        .parent()
+                        .filter(now -> SimNames.index(now) != parent)
+                        .isPresent());
     }
 
     @ParameterizedTest

@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.transfer.TransferSettings;
 import dev.banyan.overlay.group.core.GroupCore;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.status.BuildVersion;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
@@ -49,7 +50,8 @@ public record GroupHost(
     Member member() {
         Rank rank = Rank.of(settings.rootPreference(), settings.fanOut(), self.incarnation(), self);
         return new Member(self, rank, settings.fanOut(), dataAddress)
-                .in(settings.siteLabel().of(settings.labels()));
+                .in(settings.siteLabel().of(settings.labels()))
+                .with(new Connectivity("", settings.metered()));
     }
 
     GroupCore.Settings coreSettings() {

@@ -258,6 +258,11 @@ public final class GroupSession<F extends GroupFeatures> {
         }
 
         @Override
+        public void natTested(String publicAddress) {
+            loop.enqueue(() -> loop.tell((core, now) -> core.natTested(now, publicAddress)));
+        }
+
+        @Override
         public void connected(NodeId peer) {
             loop.later(() -> loop.tell((core, now) -> core.attachment().mailSent(now, peer)));
         }

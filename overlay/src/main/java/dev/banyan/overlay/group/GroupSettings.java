@@ -19,6 +19,7 @@ import java.util.SortedMap;
  *
  * @param fanOut maximum number of children; 0 to 1024
  * @param rootPreference the member with the highest value becomes the root
+ * @param metered whether the link to the parent stays idle, at a much lower rate
  * @param builder the algorithm that finds nearby members
  * @param directory announcements and results of transfers
  * @param live the message streams of topics
@@ -38,6 +39,7 @@ import java.util.SortedMap;
 public record GroupSettings(
         int fanOut,
         int rootPreference,
+        boolean metered,
         AttachSettings attach,
         BuilderSettings builder,
         CoordinatorSettings directory,
@@ -79,6 +81,7 @@ public record GroupSettings(
         return new GroupSettings(
                 tree.intBetween(0, 1024, "fan-out"),
                 tree.intBetween(-1000, 1000, "root-preference"),
+                banyan.section("link").flag("metered", false),
                 attach,
                 BuilderSettings.from(tree),
                 directory,

@@ -35,6 +35,7 @@ final class AcceptStage implements Stage, OfferedLink {
     private NodeId self;
 
     private boolean over;
+    private boolean misdirected;
     private @Nullable Hello hello;
 
     /** Starts the handshake and its timeout. */
@@ -113,7 +114,9 @@ final class AcceptStage implements Stage, OfferedLink {
                     said.from() + " belongs to cluster '" + said.cluster() + "', but " + self + " belongs to '"
                             + runtime.identity().cluster() + "'; check the cluster name on both nodes");
         }
-        if (said.from().name().equals(self.name())) {
+        boolean isForOtherName = !said.isFor(self) && !said.to().name().equals(self.name());
+        misdirected = isForOtherName && runtime.mayBeMisdirected(said);
+        if (said.from().name().equals(self.name()) && !misdirected) {
             throw new HandshakeException(
                     LinkReason.SELF,
                     said.from() + " connected to " + self
@@ -207,7 +210,11 @@ final class AcceptStage implements Stage, OfferedLink {
         }
         finishHandshake();
         String peer = hello == null ? connection.remote() : hello.from().toString();
-        runtime.fault(peer, reason, text);
+        if (misdirected) {
+            runtime.end(reason);
+        } else {
+            runtime.fault(peer, reason, text);
+        }
         HandshakeCodec.Refused refused = new HandshakeCodec.Refused(reason, text, self, runtime.versions(), redirects);
         ByteBuf frame =
                 FrameEncoder.whole(connection.channel().alloc(), FrameTypes.REFUSED, HandshakeCodec.encode(refused));

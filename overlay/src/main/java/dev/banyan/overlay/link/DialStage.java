@@ -121,6 +121,9 @@ final class DialStage implements Stage {
             runtime.end(reason);
             connection.finish(null);
             connection.closeSocket();
+        } else if (runtime.mayBeMisdirected(hello) && !reason.isPeerAtFault() && reason != LinkReason.REVOKED) {
+            runtime.end(reason);
+            connection.finish(null);
         } else {
             runtime.fault(peer(), reason, detail);
             connection.finish(null);

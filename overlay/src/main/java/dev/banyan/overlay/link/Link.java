@@ -31,6 +31,12 @@ public interface Link {
     /** Whether this node dialled. */
     boolean dialled();
 
+    /** The IP address of this end of the connection, without a zone. */
+    String localHost();
+
+    /** The IP address of the other end, without a zone. It is that of a NAT router or a proxy if there is one in between. */
+    String remoteHost();
+
     /** The thread on which the listener of this link is called. */
     EventLoop loop();
 

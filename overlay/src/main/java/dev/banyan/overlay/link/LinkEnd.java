@@ -26,6 +26,14 @@ public record LinkEnd(LinkReason reason, String cause, boolean processGone, List
         };
     }
 
+    /** Whether a dial has not reached the peer: nothing responded at its address, or another machine did. */
+    public boolean peerUnreachable() {
+        return switch (reason) {
+            case CONNECTION_REFUSED, CONNECT_FAILED, WRONG_NODE, SELF, OTHER_CLUSTER, NOT_BANYAN, NOT_TLS -> true;
+            default -> false;
+        };
+    }
+
     /** Whether this node has ended the link because of what the peer sent. */
     public boolean peerAtFault() {
         return reason.isPeerAtFault();

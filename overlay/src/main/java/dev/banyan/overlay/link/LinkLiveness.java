@@ -122,6 +122,10 @@ public final class LinkLiveness {
         phaseNanos = newPhaseNanos;
         pacedNanos = nowNanos;
         if (keepAliveNanos > 0) {
+            if (keepAliveNanos - settings.pingAfterNanos() < slackNanos && !suspect) {
+                // The silence so far was allowed.
+                received(nowNanos);
+            }
             slackNanos = keepAliveNanos - settings.pingAfterNanos();
         }
     }

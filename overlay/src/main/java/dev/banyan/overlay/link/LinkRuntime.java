@@ -2,7 +2,9 @@ package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.link.emulation.EmulatedNetwork;
+import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.link.handshake.Hello;
 import dev.banyan.overlay.link.handshake.Identity;
 import dev.banyan.overlay.link.pacing.DownLimit;
 import dev.banyan.overlay.link.pacing.Pacer;
@@ -45,6 +47,7 @@ final class LinkRuntime {
     private final AtomicInteger starvedNeighbours = new AtomicInteger();
     private volatile BooleanSupplier starved = () -> false;
     private volatile boolean stopping;
+    private volatile boolean behindNat;
     private volatile Optional<String> revocationNotice = Optional.empty();
     private volatile @Nullable SideChannel side;
     private volatile @Nullable EnrolmentPort enrolment;
@@ -245,6 +248,23 @@ final class LinkRuntime {
     /** Gives a place back. */
     void leave() {
         connectionCount.decrementAndGet();
+    }
+
+    boolean isBehindNat() {
+        return behindNat;
+    }
+
+    void behindNat(boolean value) {
+        behindNat = value;
+    }
+
+    /**
+     * Whether this handshake may well reach another machine than the one it names, which is then no fault: networks behind NAT use the same
+     * private addresses.
+     */
+    boolean mayBeMisdirected(Hello hello) {
+        return hello.group().equals(LinkKind.Mail.DIAL_BACK)
+                || (behindNat && hello.to().isEdge());
     }
 
     boolean stopping() {

@@ -233,6 +233,16 @@ public final class LinkService implements AutoCloseable {
         runtime.starvedWhile(condition);
     }
 
+    /** Sets whether this node is behind NAT. Dials that reach the wrong machine are then not logged. Any thread. */
+    public void behindNat(boolean value) {
+        runtime.behindNat(value);
+    }
+
+    /** The value of {@link #behindNat}. Any thread. */
+    public boolean isBehindNat() {
+        return runtime.isBehindNat();
+    }
+
     /** Whether the peer of some tree link is short of CPU time. Any thread. */
     public boolean hasStarvedNeighbour() {
         return runtime.starvedNeighbours().get() > 0;

@@ -15,6 +15,9 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.channel.EventLoop;
+import io.netty.util.NetUtil;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -189,6 +192,22 @@ final class OpenLink implements Link, Stage {
     @Override
     public boolean dialled() {
         return terms.dialled();
+    }
+
+    @Override
+    public String localHost() {
+        return hostOf(connection.channel().localAddress());
+    }
+
+    @Override
+    public String remoteHost() {
+        return hostOf(connection.channel().remoteAddress());
+    }
+
+    private static String hostOf(@Nullable SocketAddress address) {
+        return address instanceof InetSocketAddress inet && inet.getAddress() != null
+                ? NetUtil.toAddressString(inet.getAddress())
+                : "";
     }
 
     @Override

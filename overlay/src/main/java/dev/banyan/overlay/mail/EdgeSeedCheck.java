@@ -1,5 +1,6 @@
 package dev.banyan.overlay.mail;
 
+import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.frame.LinkReason;
@@ -46,7 +47,7 @@ public final class EdgeSeedCheck {
         }
 
         @Override
-        public boolean received(NodeId from, int type, byte[] payload) throws IOException {
+        public boolean received(Link link, int type, byte[] payload) throws IOException {
             if (type == MailCodec.SEED) {
                 result.complete(
                         MailCodec.seedMessage(payload) instanceof SeedMessage.RetryLater refusal

@@ -33,6 +33,7 @@ final class MailCodec {
                     List.of(
                             new MessageSchema.Kind(SeedMessage.Introduce.class, "E.Introduce"),
                             new MessageSchema.Kind(SeedMessage.Check.class, "E.Check"),
+                            new MessageSchema.Kind(SeedMessage.DialBack.class, "E.DialBack"),
                             new MessageSchema.Kind(SeedMessage.Introduction.class, "E.Introduction"),
                             new MessageSchema.Kind(SeedMessage.RetryLater.class, "E.RetryLater")),
                     List.of()),

@@ -44,7 +44,7 @@ final class MailLinks {
          * @return whether this version knows its type
          * @throws IOException if it is malformed
          */
-        boolean received(NodeId from, int type, byte[] payload) throws IOException;
+        boolean received(Link link, int type, byte[] payload) throws IOException;
 
         /** A dial has succeeded, and the messages that waited for it have been written. */
         void connected(NodeId peer);
@@ -203,7 +203,7 @@ final class MailLinks {
             frame.release();
             pool.received(clock.getAsLong(), number);
             try {
-                if (!receiver.received(link.peer(), frame.type(), payload)) {
+                if (!receiver.received(link, frame.type(), payload)) {
                     link.ignored();
                 }
             } catch (UnknownKindException e) {

@@ -1,12 +1,15 @@
 package dev.banyan.overlay.mail;
 
+import dev.banyan.overlay.link.Link;
 import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.OfferedLink;
+import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.membership.EdgeChannel;
 import dev.banyan.overlay.membership.core.CoreCluster;
+import dev.banyan.overlay.seed.core.RememberedNetwork;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import dev.banyan.overlay.seed.core.SeedCore;
 import dev.banyan.overlay.seed.core.SeedFailure;
@@ -44,7 +47,7 @@ public final class MailService {
             LinkService links,
             int linksMax,
             SeedCore.Start start,
-            Consumer<List<SeedAddress>> remember,
+            Consumer<RememberedNetwork> remember,
             LongSupplier nanoClock) {}
 
     /**
@@ -65,6 +68,7 @@ public final class MailService {
     private final Wiring wiring;
     private final MailLinks links;
     private final SeedCore seeds;
+    private final DialBacks dialBacks;
     private final Alarm wake;
     private final Map<String, Session> sessions = new HashMap<>();
 
@@ -77,7 +81,9 @@ public final class MailService {
     public MailService(Wiring wiring) {
         this.wiring = wiring;
         this.links = new MailLinks(wiring.links(), wiring.linksMax(), wiring.nanoClock(), new Incoming());
+        this.dialBacks = new DialBacks(wiring.links(), links);
         this.seeds = new SeedCore(wiring.start(), new SplittableRandom(), new SeedEffects());
+        wiring.links().behindNat(!seeds.publicAddress().isEmpty());
         this.wake = new Alarm(links.loop(), wiring.nanoClock(), () -> tell(seeds::tick));
     }
 
@@ -92,7 +98,12 @@ public final class MailService {
 
     /** Accepts or refuses a mail link that a peer has dialled. */
     public void offered(OfferedLink offered) {
-        links.later(() -> links.offered(offered));
+        if (offered.hello().group().equals(LinkKind.Mail.DIAL_BACK)) {
+            offered.refuse(LinkReason.OTHER, "the test is complete", List.of());
+            links.later(() -> tell(now -> seeds.dialledBack(now, offered.hello().from())));
+        } else {
+            links.later(() -> links.offered(offered));
+        }
     }
 
     /** Keeps mail links to these link addresses open, so that records arrive over them. Call it every few seconds. */
@@ -159,6 +170,9 @@ public final class MailService {
         public void open(NodeId self, Inbox inbox) {
             links.later(() -> {
                 sessions.put(group, new Session(self, inbox));
+                if (!seeds.publicAddress().isEmpty()) {
+                    inbox.natTested(seeds.publicAddress());
+                }
                 tell(now -> seeds.joined(now, group, self));
             });
         }
@@ -205,10 +219,12 @@ public final class MailService {
 
     private final class Incoming implements MailLinks.Receiver {
         @Override
-        public boolean received(NodeId from, int type, byte[] payload) throws IOException {
+        public boolean received(Link link, int type, byte[] payload) throws IOException {
+            NodeId from = link.peer();
             if (type == MailCodec.SEED) {
                 SeedMessage message = MailCodec.seedMessage(payload);
-                tell(now -> seeds.received(now, from, message));
+                SeedCore.Endpoints endpoints = new SeedCore.Endpoints(link.localHost(), link.remoteHost());
+                tell(now -> seeds.received(now, from, endpoints, message));
             } else if (type == MailCodec.TREE) {
                 deliver(from, MailCodec.envelope(payload));
             }
@@ -282,8 +298,19 @@ public final class MailService {
         }
 
         @Override
-        public void remember(List<SeedAddress> addresses) {
-            wiring.remember().accept(addresses);
+        public void dialBack(NodeId node) {
+            dialBacks.dial(node);
+        }
+
+        @Override
+        public void natTested(String publicAddress) {
+            wiring.links().behindNat(!publicAddress.isEmpty());
+            sessions.values().forEach(session -> session.inbox().natTested(publicAddress));
+        }
+
+        @Override
+        public void remember(RememberedNetwork network) {
+            wiring.remember().accept(network);
         }
 
         @Override

@@ -48,6 +48,7 @@ import dev.banyan.overlay.topicstore.DurableTopics;
 import dev.banyan.overlay.transfers.FileSender;
 import dev.banyan.overlay.transfers.TransferHistory;
 import dev.banyan.tree.config.NonBlockingThread;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.InputStream;
 import java.net.URI;
@@ -178,6 +179,18 @@ public final class GroupMember implements Group {
     /** The link address of that incarnation of a member, according to the member table. */
     public Optional<String> linkAddressOf(NodeId member) {
         return features.members.linkAddressOf(member);
+    }
+
+    /** How that incarnation of a member is connected, according to the member table. */
+    public Connectivity connectivityOf(NodeId member) {
+        return features.members.connectivityOf(member);
+    }
+
+    /** The link address of a member, unless it only dials out or is behind NAT. */
+    public Optional<String> publicLinkAddressOf(NodeId member) {
+        return linkAddressOf(member)
+                .filter(address ->
+                        member.isDialable() && !connectivityOf(member).isBehindNat());
     }
 
     /** See {@link MemberList#versions}. */

@@ -4,6 +4,7 @@ import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.group.core.MemberEntry;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -82,11 +83,19 @@ final class MemberList {
 
     /** The link address of that incarnation of a member, according to the member table. */
     Optional<String> linkAddressOf(NodeId member) {
+        return entryOf(member).map(MemberEntry::linkAddress);
+    }
+
+    /** How that incarnation of a member is connected; {@link Connectivity#DIRECT} if its entry does not say. */
+    Connectivity connectivityOf(NodeId member) {
+        return entryOf(member).map(MemberEntry::connectivity).orElse(Connectivity.DIRECT);
+    }
+
+    private Optional<MemberEntry> entryOf(NodeId member) {
         return tables.reserved(MemberEntry.TABLE, TopicCodec.bytes())
                 .get(member.name())
                 .flatMap(entry -> MemberEntry.decode(member.name(), new Value(entry.value())))
-                .filter(entry -> entry.id().equals(member))
-                .map(MemberEntry::linkAddress);
+                .filter(entry -> entry.id().equals(member));
     }
 
     private Snapshot current() {

@@ -14,6 +14,9 @@ public interface EdgeChannel {
         /** A seed has named members of the group. */
         void introduced(List<NodeId> members);
 
+        /** The node is behind NAT with this public address or, if that is empty, no longer is. */
+        void natTested(String publicAddress);
+
         /** The messages to a node that waited for a connection have just been sent. */
         void connected(NodeId peer);
     }

@@ -66,7 +66,7 @@ public final class NodeTrust {
 
         Stream<RevocationPaths> paths() {
             return groups.stream()
-                    .map(group -> new RevocationPaths(settings.name(), group.memberIds(), group::linkAddressOf));
+                    .map(group -> new RevocationPaths(settings.name(), group.memberIds(), group::publicLinkAddressOf));
         }
     }
 

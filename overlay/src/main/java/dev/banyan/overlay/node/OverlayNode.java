@@ -44,6 +44,7 @@ import dev.banyan.overlay.records.RecordVisits;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.security.CertificateWatch;
 import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.seed.core.RememberedNetwork;
 import dev.banyan.overlay.seed.core.SeedCore;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.transfers.TransferFactory;
@@ -194,8 +195,9 @@ public final class OverlayNode implements Overlay {
         SeedCore.Start start = new SeedCore.Start(
                 dataAddress(),
                 seeds,
-                state.map(directory -> directory.contacts(seeds)).orElse(List.of()),
-                cluster);
+                state.map(directory -> directory.contacts(seeds)).orElse(RememberedNetwork.NONE),
+                cluster,
+                settings.group().metered());
         return new MailService(new MailService.Wiring(
                 settings.name(),
                 links,

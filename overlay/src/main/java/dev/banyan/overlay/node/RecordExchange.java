@@ -21,22 +21,27 @@ final class RecordExchange {
     /** For a node that all {@link RevocationPaths} have missed. Each pull costs a core node one handshake. */
     private static final Duration PULL_EVERY = Duration.ofMinutes(5);
 
+    /** A metered node has no standby links, and each pull costs it about 7 kB. */
+    private static final Duration METERED_PULL_EVERY = Duration.ofHours(1);
+
     private static final int CATCH_UP_PEERS_MAX = 4;
     private static final int CONFIRMATION_PEERS_MAX = 16;
 
     private final NodeTrust.Wiring wiring;
     private final RecordVisits visits;
     private volatile List<String> knownCores;
-    private volatile long pullNanos = nextPullNanos();
+    private volatile long pullNanos;
 
     RecordExchange(NodeTrust.Wiring wiring, RecordVisits visits) {
         this.wiring = wiring;
         this.visits = visits;
+        this.pullNanos = nextPullNanos();
         this.knownCores = wiring.state().map(StateDirectory::cores).orElse(List.of());
     }
 
-    private static long nextPullNanos() {
-        return System.nanoTime() + ThreadLocalRandom.current().nextLong(PULL_EVERY.toNanos() / 2, PULL_EVERY.toNanos());
+    private long nextPullNanos() {
+        long nanos = (wiring.settings().group().metered() ? METERED_PULL_EVERY : PULL_EVERY).toNanos();
+        return System.nanoTime() + ThreadLocalRandom.current().nextLong(nanos / 2, nanos);
     }
 
     /** Reconciles records with the node at a link address, in the background. */
@@ -90,6 +95,9 @@ final class RecordExchange {
 
     /** The link addresses to which an edge node keeps standby links; see {@link RevocationPaths#standby}. */
     Set<String> standbyAddresses() {
+        if (wiring.settings().group().metered()) {
+            return Set.of();
+        }
         return wiring.paths()
                 .flatMap(group -> group.standby(!wiring.linkAddress().isEmpty(), anchors()).stream())
                 .collect(Collectors.toSet());
@@ -126,7 +134,7 @@ final class RecordExchange {
 
     /** Confirms stored revocations by visiting other nodes, if they cannot dial this one. */
     void confirmIfUndialable() {
-        if (wiring.linkAddress().isEmpty()) {
+        if (wiring.linkAddress().isEmpty() || wiring.links().isBehindNat()) {
             var unused = visitAnchors().thenAccept(responded -> {
                 if (!responded) {
                     wiring.paths()

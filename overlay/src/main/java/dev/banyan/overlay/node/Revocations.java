@@ -141,11 +141,13 @@ public final class Revocations {
                         targets.put(core.name(), new Target(core.name(), Optional.of(core.linkAddress()), false)));
         for (GroupMember group : wiring.groups()) {
             for (NodeId member : group.memberIds()) {
-                Optional<String> address = member.isDialable()
-                        ? group.linkAddressOf(member)
-                                .or(() -> Optional.ofNullable(targets.get(member.name()))
-                                        .flatMap(Target::address))
-                        : Optional.empty();
+                // The others confirm by visiting the issuer.
+                Optional<String> address =
+                        member.isDialable() && !group.connectivityOf(member).isBehindNat()
+                                ? group.linkAddressOf(member)
+                                        .or(() -> Optional.ofNullable(targets.get(member.name()))
+                                                .flatMap(Target::address))
+                                : Optional.empty();
                 targets.put(member.name(), new Target(member.name(), address, true));
             }
         }

@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  *
  * @param self this node's name
  * @param members the known members, including this node
- * @param linkAddresses looks up a member's link address
+ * @param linkAddresses looks up a member's link address; empty for a member behind NAT
  */
 public record RevocationPaths(String self, List<NodeId> members, Function<NodeId, Optional<String>> linkAddresses) {
     private static final int REDUNDANCY = 2;

@@ -595,6 +595,9 @@ public final class GroupTransfers implements TransferFeature, Announcer {
             if (end.peerAtFault()) {
                 return TransferCoordinator.Closing.PEER_AT_FAULT;
             }
+            if (end.peerUnreachable()) {
+                return TransferCoordinator.Closing.UNREACHABLE;
+            }
             return end.peerLost() ? TransferCoordinator.Closing.LOST : TransferCoordinator.Closing.ORDERLY;
         }
 

@@ -149,7 +149,9 @@ class TransferMessageCodecTest extends MessageCodecContract<TransferMessage> {
                                 false,
                                 List.of(List.of(0), List.of()),
                                 List.of(0),
-                                Optional.empty()))),
+                                Optional.empty(),
+                                Optional.of(List.of(0)),
+                                Optional.of(List.of(0))))),
                 new TransferMessage.SlotWanted(
                         SOURCE, 9, Site.labelled("eu/a"), 20_000_000, new SiteSlot.Request(true, 1 << 16, 1 << 20)),
                 new TransferMessage.SlotGranted(SOURCE, 9, new SiteSlot(5_000_000, 400_000_000, 1 << 20)),

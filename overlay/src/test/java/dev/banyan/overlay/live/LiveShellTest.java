@@ -108,6 +108,16 @@ class LiveShellTest {
 
     /** A link whose socket takes all that it is given, and of which the peer sees nothing. */
     private final class PeerLink implements Link {
+        @Override
+        public String localHost() {
+            return "";
+        }
+
+        @Override
+        public String remoteHost() {
+            return "";
+        }
+
         final List<LinkReason> failures = new ArrayList<>();
         private int ignored;
         private long unsent;

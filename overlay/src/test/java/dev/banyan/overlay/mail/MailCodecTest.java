@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,12 @@ class MailCodecTest {
             new SeedMessage.Introduce(1, "main", 11, true, List.of(SENDER, RECIPIENT)),
             new SeedMessage.Check(2),
             new SeedMessage.Introduction(
-                    3, List.of(SENDER), List.of(new CoreCluster.Core("core", "10.0.0.1:7350", "10.0.0.1:7360"))),
+                    3,
+                    List.of(SENDER),
+                    List.of(new CoreCluster.Core("core", "10.0.0.1:7350", "10.0.0.1:7360")),
+                    Optional.of("203.0.113.7"),
+                    Optional.empty()),
+            new SeedMessage.DialBack(),
             new SeedMessage.RetryLater(4, 2000, "upgrade core first"));
 
     @Test

@@ -15,6 +15,7 @@ import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.narada.MeshMessage;
 import dev.banyan.tree.nice.ClusterRoster;
 import dev.banyan.tree.nice.NiceMessage;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
@@ -35,6 +36,7 @@ public final class TreeJacksonModule extends SimpleModule {
             Member.class,
             Rank.class,
             Site.class,
+            Connectivity.class,
             SiteMessage.Time.class,
             Position.class,
             Coordinate.class,

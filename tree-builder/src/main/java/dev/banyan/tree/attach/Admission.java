@@ -3,11 +3,18 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.attach.AttachMessage.AttachRequest;
 import dev.banyan.tree.attach.AttachMessage.Refusal;
 import dev.banyan.tree.attach.Children.Child;
+import dev.banyan.tree.attach.Children.Slot;
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.List;
 import java.util.Optional;
 
 /** Answers requests for a slot. Every request gets an answer: accepted, redirected or refused with the reason. */
 final class Admission {
+    /** A metered member states a longer delay, so that it gets children only if they have no other parent in the same site. */
+    private static final long METERED_DELAY_NANOS = ParentCost.SITE_STEP_NANOS / 2;
+
     private final AttachParts parts;
     private final AttachContext context;
     private final Place place;
@@ -20,40 +27,67 @@ final class Admission {
         this.children = parts.children;
     }
 
+    /** Responds to a probe. A member behind NAT also learns of members that may be on its local network. */
+    AttachMessage.ProbeReply probed(NodeId from, AttachMessage.ProbeRequest probe) {
+        Optional<Site> site = probe.natSite();
+        boolean needsNatSlot =
+                site.filter(other -> !other.sharesNetworkWith(context.site())).isPresent();
+        Optional<List<NodeId>> localPeers =
+                site.map(other -> parts.roster.behindNat().near(other, from)).filter(peers -> !peers.isEmpty());
+        return new AttachMessage.ProbeReply(probe.sequence(), position(slotOf(from, needsNatSlot)), localPeers);
+    }
+
     /** This node's position, with the free slots that the asker may take. */
-    Position position(NodeId asker) {
+    Position position(Member asker) {
+        return position(slotOf(asker));
+    }
+
+    private Slot slotOf(Member asker) {
+        return slotOf(asker.id(), asker.isBehindNatFor(context.site()));
+    }
+
+    private static Slot slotOf(NodeId asker, boolean needsNatSlot) {
+        if (needsNatSlot) {
+            return Slot.NAT;
+        }
+        return asker.isDialable() ? Slot.ORDINARY : Slot.OUTBOUND;
+    }
+
+    private Position position(Slot slot) {
         boolean open = !parts.departure.isLeaving();
         return new Position(
                 Optional.ofNullable(place.root()),
                 place.isAttached(),
-                place.delayNanos(),
-                open ? freeSlots(asker, Urgency.JOIN) : 0,
-                open ? freeSlots(asker, Urgency.ORPHAN) : 0,
+                place.delayNanos()
+                        + (context.self.connectivityOrDirect().metered() && !place.isRoot() ? METERED_DELAY_NANOS : 0),
+                open ? freeSlots(slot, Urgency.JOIN) : 0,
+                open ? freeSlots(slot, Urgency.ORPHAN) : 0,
                 parts.vivaldi.coordinate(),
                 context.self.site());
     }
 
-    private int freeSlots(NodeId asker, Urgency urgency) {
-        if (!asker.isDialable()) {
-            return children.freeOutboundSlots();
-        }
-        return urgency == Urgency.ORPHAN ? children.freeOrphanSlots() : children.freeSlots();
+    private int freeSlots(Slot slot, Urgency urgency) {
+        return slot == Slot.ORDINARY && urgency != Urgency.ORPHAN ? children.freeSlots() : children.free(slot);
     }
 
     void answer(NodeId from, AttachRequest request) {
         Optional<Refusal> refusal = refusal(from, request);
         if (refusal.isPresent()) {
-            context.send(from, new AttachMessage.AttachRefused(request.sequence(), refusal.get(), position(from)));
+            context.send(
+                    from,
+                    new AttachMessage.AttachRefused(request.sequence(), refusal.get(), position(request.child())));
         } else if (mayReserve(from, request)) {
             accept(from, request);
-        } else if (!from.isDialable()) {
+        } else if (slotOf(request.child()) != Slot.ORDINARY) {
             redirect(from, request);
         } else if (replacesLostParent(from, request) || parts.handover.begin(from, request)) {
             // It has its answer, or that follows when the child has left its slot, or has not in time.
             return;
         } else if (children.dialable().isEmpty()) {
             // All slots are reserved for others who are on their way; there is nobody to redirect to yet.
-            context.send(from, new AttachMessage.AttachRefused(request.sequence(), Refusal.MOVING, position(from)));
+            context.send(
+                    from,
+                    new AttachMessage.AttachRefused(request.sequence(), Refusal.MOVING, position(request.child())));
         } else {
             redirect(from, request);
         }
@@ -62,7 +96,8 @@ final class Admission {
     private void redirect(NodeId from, AttachRequest request) {
         context.send(
                 from,
-                new AttachMessage.AttachRedirected(request.sequence(), position(from), children.hints(parts.roster)));
+                new AttachMessage.AttachRedirected(
+                        request.sequence(), position(request.child()), children.hints(parts.roster)));
     }
 
     /** A slot for who asks with the dial; empty if it is not free at once, or the asker must hear more than yes or no. */
@@ -86,7 +121,10 @@ final class Admission {
         context.send(
                 from,
                 new AttachMessage.AttachAccepted(
-                        request.sequence(), reservation.number(), context.self.dataAddress(), position(from)));
+                        request.sequence(),
+                        reservation.number(),
+                        context.self.dataAddress(),
+                        position(request.child())));
     }
 
     private Optional<Refusal> refusal(NodeId from, AttachRequest request) {
@@ -162,14 +200,15 @@ final class Admission {
         if (children.contains(from) || children.hasReservation(from, request.movesUnderSender())) {
             return true;
         }
-        if (children.isOutbound(request.child())) {
-            return children.freeOutboundSlots() > 0;
+        Slot slot = children.slotOf(request);
+        if (slot != Slot.ORDINARY) {
+            return children.free(slot) > 0;
         }
         Optional<NodeId> moves = request.movesUnderSender();
         if (moves.isPresent()) {
             Child displaced = children.get(moves.get());
             return displaced != null && !parts.improvement.isBeingMoved(displaced) && children.freeOrphanSlots() > 0;
         }
-        return freeSlots(from, request.urgency()) > 0;
+        return freeSlots(slot, request.urgency()) > 0;
     }
 }

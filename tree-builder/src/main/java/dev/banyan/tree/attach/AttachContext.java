@@ -10,11 +10,12 @@ import dev.banyan.tree.protocol.TreeEvent;
 import dev.banyan.tree.protocol.TreeMessage;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /** What the parts of one attachment machine share: who it is, the time of the input at hand, the effects so far. */
 final class AttachContext {
-    /** Changes with the site, and when {@link Reachability} finds that nobody can connect to this node. */
+    /** Changes with the site, and with what {@link Reachability} finds. */
     Member self;
 
     final AttachSettings settings;
@@ -25,6 +26,9 @@ final class AttachContext {
 
     /** Whether the node is short of CPU time. It then opens few connections, and takes the first free slot that it finds. */
     boolean starved;
+
+    /** Whether a transfer is running, which a voluntary move would disturb. */
+    boolean movesHeld;
 
     /** When this node last ceased to be starved. */
     long recoveredNanos = Long.MIN_VALUE;
@@ -44,6 +48,11 @@ final class AttachContext {
 
     Site site() {
         return self.siteOrNone();
+    }
+
+    /** Whether this node is behind NAT, and a peer in that site is not on its local network. */
+    boolean isBehindNatFor(Optional<Site> peer) {
+        return self.isBehindNatFor(peer.orElse(Site.NONE));
     }
 
     long now() {

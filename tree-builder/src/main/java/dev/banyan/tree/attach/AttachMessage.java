@@ -3,6 +3,7 @@ package dev.banyan.tree.attach;
 import dev.banyan.tree.latency.Coordinate;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeMessage;
 import dev.banyan.tree.protocol.WireBytes;
 import java.util.List;
@@ -48,11 +49,22 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Asks where the receiver stands. */
-    record ProbeRequest(long sequence) implements AttachMessage {
+    /**
+     * Asks where the receiver stands.
+     *
+     * @param natSite the sender's site, if the sender is behind NAT
+     */
+    record ProbeRequest(long sequence, Optional<Site> natSite) implements AttachMessage {
+        /** From a sender that is not behind NAT. */
+        public ProbeRequest(long sequence) {
+            this(sequence, Optional.empty());
+        }
+
         @Override
         public int wireBytes() {
-            return WireBytes.message("A.ProbeRequest") + WireBytes.of(sequence);
+            return WireBytes.message("A.ProbeRequest")
+                    + WireBytes.of(sequence)
+                    + WireBytes.of(natSite, Site::wireBytes);
         }
 
         @Override
@@ -61,11 +73,23 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Answers a probe. */
-    record ProbeReply(long sequence, Position position) implements AttachMessage {
+    /**
+     * Answers a probe.
+     *
+     * @param localPeers for a receiver behind NAT: members of the sender's subtree that may be on the receiver's local network
+     */
+    record ProbeReply(long sequence, Position position, Optional<List<NodeId>> localPeers) implements AttachMessage {
+        /** Without local peers. */
+        public ProbeReply(long sequence, Position position) {
+            this(sequence, position, Optional.empty());
+        }
+
         @Override
         public int wireBytes() {
-            return WireBytes.message("A.ProbeReply") + WireBytes.of(sequence) + position.wireBytes();
+            return WireBytes.message("A.ProbeReply")
+                    + WireBytes.of(sequence)
+                    + position.wireBytes()
+                    + WireBytes.of(localPeers, peers -> WireBytes.of(peers));
         }
 
         @Override
@@ -82,6 +106,7 @@ public sealed interface AttachMessage extends TreeMessage {
      * @param displaces the receiver's child whose place the sender wants
      * @param offers under whom that child may move once the sender has its place: the parent that the sender leaves, or the sender if
      *     the child is its parent; empty if the child is to move under the sender at once
+     * @param lastResort present if the sender reaches no member with a free slot, and accepts an outbound slot
      */
     record AttachRequest(
             long sequence,
@@ -91,8 +116,22 @@ public sealed interface AttachMessage extends TreeMessage {
             Urgency urgency,
             int subtreeSize,
             Optional<NodeId> displaces,
-            Optional<NodeId> offers)
+            Optional<NodeId> offers,
+            Optional<Boolean> lastResort)
             implements AttachMessage {
+        /** A request for an ordinary slot. */
+        public AttachRequest(
+                long sequence,
+                Member child,
+                long attachNumber,
+                long rttNanos,
+                Urgency urgency,
+                int subtreeSize,
+                Optional<NodeId> displaces,
+                Optional<NodeId> offers) {
+            this(sequence, child, attachNumber, rttNanos, urgency, subtreeSize, displaces, offers, Optional.empty());
+        }
+
         /** The child that is to move under the sender at once. */
         Optional<NodeId> movesUnderSender() {
             return offers.isPresent() ? Optional.empty() : displaces;
@@ -108,7 +147,8 @@ public sealed interface AttachMessage extends TreeMessage {
                     + WireBytes.of(urgency)
                     + WireBytes.of(subtreeSize)
                     + WireBytes.of(displaces, NodeId::wireBytes)
-                    + WireBytes.of(offers, NodeId::wireBytes);
+                    + WireBytes.of(offers, NodeId::wireBytes)
+                    + WireBytes.of(lastResort, flag -> WireBytes.FLAG);
         }
 
         @Override
@@ -397,12 +437,18 @@ public sealed interface AttachMessage extends TreeMessage {
     }
 
     /**
-     * The rate of the root heartbeats that follow. Sent to the children when it changes, and to a new child of an idle
-     * tree. Only on links of version 5 or later.
+     * The rate of the root heartbeats that follow. Sent to a child when it changes, and to a new child unless it is
+     * the full rate of an active tree. Only on links of version 5 or later.
      *
-     * @param intervalNanos the interval of an idle tree, at most {@link IdleSettings#INTERVAL_MAX}; 0 for the full rate
+     * @param intervalNanos the interval of an idle link, at most {@link IdleSettings#INTERVAL_MAX}; 0 for the full rate
+     * @param dataOnly present if the link has the full rate only because of its data, so that links without data stay idle
      */
-    record Pace(long intervalNanos) implements AttachMessage {
+    record Pace(long intervalNanos, Optional<Boolean> dataOnly) implements AttachMessage {
+        /** A rate for the receiver's whole subtree. */
+        public Pace(long intervalNanos) {
+            this(intervalNanos, Optional.empty());
+        }
+
         public Pace {
             if (intervalNanos < 0 || intervalNanos > IdleSettings.INTERVAL_MAX.toNanos()) {
                 throw new IllegalArgumentException("invalid heartbeat interval: " + intervalNanos + " ns");
@@ -411,7 +457,9 @@ public sealed interface AttachMessage extends TreeMessage {
 
         @Override
         public int wireBytes() {
-            return WireBytes.message("A.Pace") + WireBytes.of(intervalNanos);
+            return WireBytes.message("A.Pace")
+                    + WireBytes.of(intervalNanos)
+                    + WireBytes.of(dataOnly, flag -> WireBytes.FLAG);
         }
 
         @Override
@@ -420,11 +468,20 @@ public sealed interface AttachMessage extends TreeMessage {
         }
     }
 
-    /** Tells the parent that the sender's subtree needs heartbeats at the full rate. Only on links of version 5 or later. */
-    record Active() implements AttachMessage {
+    /**
+     * Tells the parent that the sender's subtree needs heartbeats at the full rate. Only on links of version 5 or later.
+     *
+     * @param dataOnly present if the rest of the tree may stay idle
+     */
+    record Active(Optional<Boolean> dataOnly) implements AttachMessage {
+        /** Wakes the whole tree. */
+        public Active() {
+            this(Optional.empty());
+        }
+
         @Override
         public int wireBytes() {
-            return WireBytes.message("A.Active");
+            return WireBytes.message("A.Active") + WireBytes.of(dataOnly, flag -> WireBytes.FLAG);
         }
 
         @Override

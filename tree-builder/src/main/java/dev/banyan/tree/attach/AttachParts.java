@@ -28,6 +28,7 @@ final class AttachParts {
     final RosterAudit audit;
     final Reports reports;
 
+    final LastResort lastResort;
     final ParentSearch search;
     final Departure departure;
     final PlaceChanges changes;
@@ -54,12 +55,14 @@ final class AttachParts {
         failover = new FailoverDuty(context, place, children);
         rootDuty = new RootDuty(context, place, children, roster);
         audit = new RosterAudit(context, children, roster);
-        idle = new IdleMode(context, place, rootDuty);
+        idle = new IdleMode(context, place, children, rootDuty);
         reports = new Reports(context, place, children, roster, vivaldi);
         takeover = new Takeover(context, table, margin, cost, new Exchange(margin, cost, vivaldi));
         choice = new ParentChoice(context, table, cost, takeover);
         Reasons reasons = new Reasons(self.id(), table, cost);
-        search = new ParentSearch(context, place, table, choice, reasons, probes, new SearchSurroundings(this));
+        lastResort = new LastResort(context, table, place);
+        search = new ParentSearch(
+                context, place, table, choice, lastResort, reasons, probes, new SearchSurroundings(this));
         departure = new Departure(this);
         changes = new PlaceChanges(this);
         claims = new RootClaims(this);

@@ -10,6 +10,7 @@ import java.time.Duration;
  *
  * @param orphanSlots slots that only orphans and displacements may take; ignored below a fan-out of 3
  * @param outboundSlots most children that cannot be dialled, in addition to the fan-out
+ * @param natSlots most children that are behind NAT in another network, in addition to both
  * @param beaconInterval between two beacons of the root
  * @param beaconTimeout a member whose last beacon is older is not attached
  * @param depthPatience how much longer a member waits for a beacon for each level below the first; half the beacon timeout at most
@@ -49,6 +50,7 @@ import java.time.Duration;
 public record AttachSettings(
         int orphanSlots,
         int outboundSlots,
+        int natSlots,
         Duration beaconInterval,
         Duration beaconTimeout,
         Duration depthPatience,
@@ -92,6 +94,9 @@ public record AttachSettings(
                 // hardly speeds up repair.
                 s.intBetween(0, 8, "orphan-slots", 0),
                 s.intBetween(0, 1024, "outbound-slots"),
+                // Each usually serves a whole branch. Together with their bulk links and the mail links, these fit
+                // banyan.link.max-connections.
+                s.intBetween(0, 4096, "nat-slots", 256),
                 // A beacon costs some 30 bytes per member.
                 s.positiveDuration("beacon-interval", Duration.ofMillis(200)),
                 s.positiveDuration("beacon-timeout", Duration.ofSeconds(1)),

@@ -200,9 +200,14 @@ public final class Attachment implements TreeProtocol {
                 .isPresent();
     }
 
-    /** Whether the root has declared the tree idle. */
+    /** Whether heartbeats reach this node at the slow rate. */
     public boolean isIdle() {
         return parts.place.isIdle();
+    }
+
+    /** Whether no member has joined, left or failed recently, so that tree builders may pause. Data may still flow. */
+    public boolean isSettled() {
+        return parts.place.isIdle() || parts.idle.isSettled();
     }
 
     /** The current interval between root heartbeats, in nanoseconds. */
@@ -246,7 +251,12 @@ public final class Attachment implements TreeProtocol {
 
     /** Slots in use by children that only dial out, and their reservations; never more than {@link AttachSettings#outboundSlots}. */
     public int usedOutboundSlots() {
-        return parts.children.usedOutbound();
+        return parts.children.used(Children.Slot.OUTBOUND);
+    }
+
+    /** Slots in use by children behind NAT in other networks, and their reservations; never more than {@link AttachSettings#natSlots}. */
+    public int usedNatSlots() {
+        return parts.children.used(Children.Slot.NAT);
     }
 
     /** Measured round trip time to a tree neighbour in nanoseconds; 0 if unknown. */
@@ -283,6 +293,11 @@ public final class Attachment implements TreeProtocol {
     /** The child in whose subtree a member is; empty if it is not below this node. */
     public Optional<NodeId> childTowards(NodeId member) {
         return Optional.ofNullable(parts.roster.via(member));
+    }
+
+    /** This node as the group knows it now. */
+    public Member self() {
+        return parts.context.self;
     }
 
     /** This node's site. */

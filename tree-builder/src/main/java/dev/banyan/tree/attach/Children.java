@@ -13,17 +13,35 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The slots of this node: children whose links are open, and reservations of those that may still dial. Children that cannot be dialled
- * have slots of their own, the outbound slots, so that they never take a place where the tree has to grow.
+ * The slots of this node: children whose links are open, and reservations of those that may still dial. Children that this node cannot dial
+ * have slots of their own, so that they never take a place where the tree has to grow.
  */
 final class Children {
+    /** The kinds of slots, each with its own limit. */
+    enum Slot {
+        /** Limited by the fan-out. */
+        ORDINARY,
+        /** For a child that only dials out, or that reaches no member with an ordinary slot. */
+        OUTBOUND,
+        /** For a child behind NAT in another network. */
+        NAT
+    }
+
     /** A child whose link is open. */
     static final class Child {
         /** Changes with its site. */
         Member member;
 
-        /** Whether it has an outbound slot. */
-        boolean outbound;
+        Slot slot = Slot.ORDINARY;
+
+        /** The rate of heartbeats that it was last told. */
+        AttachMessage.Pace pace = IdleMode.FULL_RATE;
+
+        /** When it was last sent a heartbeat. */
+        long heartbeatAtNanos = Long.MIN_VALUE;
+
+        /** Until when its subtree counts as carrying data. */
+        long activeUntilNanos = Long.MIN_VALUE;
 
         /** Grows when the child has tried to move and stayed. */
         long attachNumber;
@@ -60,6 +78,11 @@ final class Children {
         NodeId id() {
             return member.id();
         }
+
+        /** Whether it is not offered to other members as a parent. */
+        boolean isOutbound() {
+            return slot != Slot.ORDINARY;
+        }
     }
 
     /** A slot kept for one that was accepted and has not dialled yet. */
@@ -69,7 +92,7 @@ final class Children {
             long attachNumber,
             long rttNanos,
             Optional<NodeId> displaces,
-            boolean outbound,
+            Slot slot,
             long endsNanos) {}
 
     private final AttachContext context;
@@ -77,7 +100,8 @@ final class Children {
     private final TreeMap<NodeId, Child> children = new TreeMap<>();
     private final TreeMap<NodeId, Reservation> reservations = new TreeMap<>();
     private long reservationCounter;
-    private int outboundCount;
+    /** The children by the ordinal of their slot. */
+    private final int[] counts = new int[Slot.values().length];
 
     Children(AttachContext context) {
         this.context = context;
@@ -90,9 +114,9 @@ final class Children {
 
     /** The children that can be dialled, and so can be a parent. */
     Collection<Child> dialable() {
-        return outboundCount == 0
+        return counts[Slot.ORDINARY.ordinal()] == count()
                 ? all()
-                : all().stream().filter(child -> !child.outbound).toList();
+                : all().stream().filter(child -> !child.isOutbound()).toList();
     }
 
     /** In order of the ids. */
@@ -113,23 +137,19 @@ final class Children {
         return children.containsKey(node);
     }
 
-    /** Ordinary slots in use: children, and reservations of those that are not children already. */
+    /** Ordinary slots in use. */
     int used() {
-        return children.size() - outboundCount + reserved(false);
+        return used(Slot.ORDINARY);
     }
 
-    /** Outbound slots in use, counted in the same way. */
-    int usedOutbound() {
-        return outboundCount + reserved(true);
-    }
-
-    private int reserved(boolean outbound) {
-        int count = 0;
+    /** Slots of that kind in use: children, and reservations of those that are not children already. */
+    int used(Slot slot) {
+        int count = counts[slot.ordinal()];
         if (reservations.isEmpty()) {
             return count;
         }
         for (Reservation reserved : reservations.values()) {
-            if (reserved.outbound() == outbound
+            if (reserved.slot() == slot
                     && !children.containsKey(reserved.member().id())) {
                 count++;
             }
@@ -137,25 +157,37 @@ final class Children {
         return count;
     }
 
-    /** Whether that member has or would get an outbound slot. One that has found itself unreachable may also take an ordinary one. */
-    boolean isOutbound(Member member) {
+    /** The slot that the sender has or would get. One that may use either kind takes an outbound slot while there is one. */
+    Slot slotOf(AttachMessage.AttachRequest request) {
+        Member member = request.child();
         Child child = children.get(member.id());
         if (child != null) {
-            return child.outbound;
+            return child.slot;
         }
         Reservation reservation = reservations.get(member.id());
         if (reservation != null) {
-            return reservation.outbound();
+            return reservation.slot();
         }
-        return !member.id().isDialable() || (Reachability.hasSteppedDown(member) && freeOutboundSlots() > 0);
+        if (member.isBehindNatFor(context.site())) {
+            return Slot.NAT;
+        }
+        boolean mayUseEither =
+                Reachability.hasSteppedDown(member) || request.lastResort().isPresent();
+        return !member.id().isDialable() || (mayUseEither && free(Slot.OUTBOUND) > 0) ? Slot.OUTBOUND : Slot.ORDINARY;
     }
 
-    int freeOutboundSlots() {
-        return context.self.slots() == 0 ? 0 : Math.max(0, context.settings.outboundSlots() - usedOutbound());
+    /** The free slots of that kind, including those that are kept for orphans. */
+    int free(Slot slot) {
+        int limit = switch (slot) {
+            case ORDINARY -> context.self.slots();
+            case OUTBOUND -> context.settings.outboundSlots();
+            case NAT -> context.settings.natSlots();
+        };
+        return context.self.slots() == 0 ? 0 : Math.max(0, limit - used(slot));
     }
 
     int freeOrphanSlots() {
-        return Math.max(0, context.self.slots() - used());
+        return free(Slot.ORDINARY);
     }
 
     int freeSlots() {
@@ -165,7 +197,7 @@ final class Children {
 
     /** Whether a slot kept for orphans is in use. */
     boolean isOvercommitted() {
-        return children.size() - outboundCount
+        return counts[Slot.ORDINARY.ordinal()]
                 > context.self.slots() - context.settings.orphanSlotsOf(context.self.slots());
     }
 
@@ -178,7 +210,7 @@ final class Children {
                 request.attachNumber(),
                 request.rttNanos(),
                 request.movesUnderSender(),
-                isOutbound(request.child()),
+                slotOf(request),
                 context.now() + context.patient(context.settings.reservationTime()));
         reservations.put(request.child().id(), reservation);
         return reservation;
@@ -199,16 +231,19 @@ final class Children {
         }
         reservations.remove(node);
         Child child = new Child(reservation.member(), reservation.attachNumber(), reservation.rttNanos(), unknownPlace);
-        child.outbound = reservation.outbound();
-        outboundCount += child.outbound && !children.containsKey(node) ? 1 : 0;
+        child.slot = reservation.slot();
+        remove(node);
         children.put(node, child);
+        counts[child.slot.ordinal()]++;
         return Optional.of(reservation);
     }
 
     @Nullable
     Child remove(NodeId node) {
         Child removed = children.remove(node);
-        outboundCount -= removed != null && removed.outbound ? 1 : 0;
+        if (removed != null) {
+            counts[removed.slot.ordinal()]--;
+        }
         return removed;
     }
 

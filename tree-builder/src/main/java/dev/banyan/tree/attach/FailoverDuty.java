@@ -74,17 +74,19 @@ final class FailoverDuty {
     }
 
     /**
-     * A child that only dials out gets one assignment, and appears in no other child's plan. Its target is chosen by rendezvous hashing,
+     * A child without an ordinary slot gets one assignment, and appears in no other child's plan. Its target is chosen by rendezvous hashing,
      * which spreads these children evenly and changes few assignments when a target comes or goes.
      */
     private void refreshOutbound() {
-        List<Assignment> targets = children.usedOutbound() == 0 ? List.of() : outboundTargets();
+        List<Assignment> targets = children.used(Children.Slot.OUTBOUND) + children.used(Children.Slot.NAT) == 0
+                ? List.of()
+                : outboundTargets();
         if (targets.equals(outboundTargets)) {
             return;
         }
         outboundTargets = targets;
         for (Child child : children.all()) {
-            if (child.outbound) {
+            if (child.isOutbound()) {
                 assignOutbound(child);
             }
         }
@@ -123,7 +125,7 @@ final class FailoverDuty {
 
     void sendTo(NodeId node) {
         Child child = children.get(node);
-        if (child != null && child.outbound) {
+        if (child != null && child.isOutbound()) {
             assignOutbound(child);
         } else {
             context.sendOnLink(node, new AttachMessage.FailoverPlan(given));

@@ -62,7 +62,9 @@ final class Handover {
             context.send(
                     late.taker(),
                     new AttachMessage.AttachRefused(
-                            late.request().sequence(), Refusal.MOVING, parts.admission.position(late.taker())));
+                            late.request().sequence(),
+                            Refusal.MOVING,
+                            parts.admission.position(late.request().child())));
         }
     }
 

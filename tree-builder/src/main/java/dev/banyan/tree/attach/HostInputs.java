@@ -120,7 +120,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
         context.sendOnLink(
                 peer,
                 new AttachMessage.AttachAccepted(
-                        sequence, number, context.self.dataAddress(), parts.admission.position(peer)));
+                        sequence, number, context.self.dataAddress(), parts.admission.position(redeemed.member())));
         welcome(peer, redeemed);
     }
 
@@ -130,6 +130,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
                 peer,
                 new MembershipRecord(
                         reservation.member(), reservation.attachNumber(), Optional.of(context.id()), false, false));
+        parts.idle.greet(peer);
         parts.rootDuty.greet(peer);
         parts.sites.greet(peer);
         parts.linkSurvey.changed();
@@ -252,7 +253,7 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
 
     @Override
     public @Nullable Void activity(Input.Activity input) {
-        parts.idle.hostActive(input.lasting());
+        parts.idle.hostActive(input);
         return null;
     }
 
@@ -264,6 +265,12 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     @Override
     public @Nullable Void siteLabelled(Input.SiteLabelled input) {
         parts.sites.labelled(input.site());
+        return null;
+    }
+
+    @Override
+    public @Nullable Void natTested(Input.NatTested input) {
+        parts.reachability.natTested(input.publicAddress());
         return null;
     }
 }

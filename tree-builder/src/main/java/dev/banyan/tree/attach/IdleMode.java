@@ -1,56 +1,122 @@
 package dev.banyan.tree.attach;
 
+import dev.banyan.tree.attach.AttachMessage.Pace;
+import dev.banyan.tree.attach.Children.Child;
+import dev.banyan.tree.protocol.Input;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
+import java.util.Optional;
 
 /**
- * Slows the root heartbeat down while nothing happens in the tree. Members report activity towards the root, which
- * decides for the whole tree and announces each change with a {@link AttachMessage.Pace}. A member that is short of
- * CPU time slows its own subtree down in the same way, whatever the root has decided.
+ * Slows the root heartbeat down on links that do not need it. Members report activity towards the root, and each parent announces the rate of
+ * a link with a {@link Pace}. No link is faster than the one above it.
+ *
+ * <ul>
+ *   <li>A join, a departure or a repair wakes all links, because the tree builders of all members must run.
+ *   <li>Data wakes only the links between the root and the members that send or receive it.
+ *   <li>The link to a metered member never wakes.
+ *   <li>A member that is short of CPU time slows its own subtree down, whatever its parent has announced.
+ * </ul>
  */
 final class IdleMode {
-    /** The minimum time between two reports to one parent, however many descendants are active. */
+    /** The rate of a new link, and of all links while the tree changes. */
+    static final Pace FULL_RATE = new Pace(0);
+
+    private static final Optional<Boolean> DATA_ONLY = Optional.of(true);
+    private static final Pace DATA_RATE = new Pace(0, DATA_ONLY);
+
+    /** The minimum time between two reports of one kind to one parent, however many descendants are active. */
     private static final long REPORT_GAP_NANOS = Duration.ofSeconds(1).toNanos();
 
-    /** How often lasting activity is reported within the time after which the tree would become idle. */
+    /** How often lasting activity is reported within the time after which a link would become idle. */
     private static final int REPORTS_PER_TIMEOUT = 4;
 
     private final AttachContext context;
     private final Place place;
+    private final Children children;
     private final RootDuty rootDuty;
     private final long afterNanos;
-    private boolean lasting;
 
-    /** The interval that the parent has announced, or that this root has decided on; 0 for the full rate. */
-    private long givenNanos;
+    /** What the parent has announced, or what this root has decided. */
+    private Pace given = FULL_RATE;
 
-    private long forwardedNanos = Long.MIN_VALUE;
-    private long activeAtNanos;
-    private long nextReportNanos = Long.MIN_VALUE;
+    private Optional<Input.Activity> lasting = Optional.empty();
+    private long lastingAtNanos;
+    private long changedAtNanos;
+    private long dataAtNanos = Long.MIN_VALUE;
+    private long nextChangeReportNanos = Long.MIN_VALUE;
+    private long nextDataReportNanos = Long.MIN_VALUE;
 
-    IdleMode(AttachContext context, Place place, RootDuty rootDuty) {
+    /** No link to a child becomes idle before this time. */
+    private long childIdlesNanos = Long.MAX_VALUE;
+
+    IdleMode(AttachContext context, Place place, Children children, RootDuty rootDuty) {
         this.context = context;
         this.place = place;
+        this.children = children;
         this.rootDuty = rootDuty;
         this.afterNanos = context.settings.idle().after().toNanos();
     }
 
-    /** Records activity of the host, which continues until the next call if it is {@code lasting}. */
-    void hostActive(boolean nowLasting) {
-        lasting = nowLasting;
-        active();
+    /** Whether the tree has not changed recently. */
+    boolean isSettled() {
+        return !given.equals(FULL_RATE);
     }
 
-    /** Records that something in this node's subtree needs the full rate now. */
-    void active() {
-        activeAtNanos = context.now();
-        NodeId parent = place.parent();
-        if (place.isRoot()) {
-            pace(0);
-        } else if (parent != null && context.now() >= nextReportNanos && (afterNanos > 0 || givenNanos > 0)) {
-            nextReportNanos = context.now() + REPORT_GAP_NANOS;
-            context.sendOnLink(parent, new AttachMessage.Active());
+    /** Records activity of the host. If it is lasting, it continues until the next call. */
+    void hostActive(Input.Activity activity) {
+        lasting = Optional.of(activity).filter(Input.Activity::lasting);
+        report(activity);
+    }
+
+    private void report(Input.Activity activity) {
+        lastingAtNanos = context.now();
+        if (activity.dataOnly()) {
+            dataFlows();
+        } else {
+            treeChanged();
         }
+    }
+
+    /** Handles a child's report. */
+    void reported(Child child, AttachMessage.Active report) {
+        if (report.dataOnly().isEmpty()) {
+            treeChanged();
+            return;
+        }
+        child.activeUntilNanos = context.now() + afterNanos;
+        dataFlows();
+        announce(child);
+    }
+
+    /** Records a change in this node's subtree, for which the whole tree needs the full rate. */
+    void treeChanged() {
+        changedAtNanos = context.now();
+        if (place.isRoot()) {
+            pace(FULL_RATE);
+        } else if (context.now() >= nextChangeReportNanos && tellParent(new AttachMessage.Active())) {
+            nextChangeReportNanos = context.now() + REPORT_GAP_NANOS;
+        }
+    }
+
+    private void dataFlows() {
+        dataAtNanos = context.now();
+        if (place.isRoot()) {
+            pace(given.intervalNanos() > 0 ? DATA_RATE : given);
+        } else if (context.now() >= nextDataReportNanos
+                && !context.self.connectivityOrDirect().metered()
+                && tellParent(new AttachMessage.Active(DATA_ONLY))) {
+            nextDataReportNanos = context.now() + REPORT_GAP_NANOS;
+        }
+    }
+
+    private boolean tellParent(AttachMessage.Active report) {
+        NodeId parent = place.parent();
+        if (parent == null || (afterNanos == 0 && given.intervalNanos() == 0)) {
+            return false;
+        }
+        context.sendOnLink(parent, report);
+        return true;
     }
 
     /**
@@ -59,23 +125,26 @@ final class IdleMode {
      * @param optimisation whether it merely moved to a better position, which does not wake the tree
      */
     void placeChanged(boolean optimisation) {
-        pace(0);
-        forwardedNanos = Long.MIN_VALUE;
-        nextReportNanos = context.now();
-        if (lasting || !optimisation) {
-            active();
+        pace(FULL_RATE);
+        rootDuty.sendNextHeartbeatToAll();
+        reportAgain();
+        if (!optimisation) {
+            treeChanged();
         }
     }
 
     /** Adopts the parent's pace. */
-    void announced(AttachMessage.Pace announced) {
-        pace(announced.intervalNanos());
-        if (givenNanos > 0) {
-            nextReportNanos = context.now();
-            if (lasting) {
-                active();
-            }
+    void announced(Pace announced) {
+        pace(announced);
+        if (announced.intervalNanos() > 0) {
+            reportAgain();
         }
+    }
+
+    private void reportAgain() {
+        nextChangeReportNanos = context.now();
+        nextDataReportNanos = context.now();
+        lasting.ifPresent(this::report);
     }
 
     void starved(boolean nowStarved) {
@@ -83,18 +152,27 @@ final class IdleMode {
             context.recoveredNanos = context.now();
         }
         context.starved = nowStarved;
-        pace(givenNanos);
+        adopt(given);
     }
 
-    /** Whether to forward the heartbeat that has just arrived. A member that is slower than its parent skips most of them. */
-    boolean forwardsHeartbeat(boolean reattaches) {
-        boolean due = reattaches
-                || place.idleIntervalNanos() == givenNanos
-                || forwardedNanos <= context.now() - place.idleIntervalNanos();
-        if (due) {
-            forwardedNanos = context.now();
+    /** Tells a new child the rate of its link, unless that is the full rate. */
+    void greet(NodeId node) {
+        Child child = children.get(node);
+        if (child != null) {
+            announce(child);
         }
-        return due;
+    }
+
+    /**
+     * Forwards a heartbeat that has just arrived to the children whose turn it is.
+     *
+     * @param reattaches whether this node had missed the previous one, and so may its children
+     */
+    void passOn(AttachMessage.RootHeartbeat heartbeat, boolean reattaches) {
+        if (reattaches) {
+            rootDuty.sendNextHeartbeatToAll();
+        }
+        rootDuty.passOnHeartbeat(heartbeat, given.intervalNanos());
     }
 
     private long slowNanos() {
@@ -103,29 +181,70 @@ final class IdleMode {
                 context.settings.beaconInterval().toNanos());
     }
 
-    private void pace(long intervalNanos) {
-        givenNanos = intervalNanos;
-        long effectiveNanos = context.starved && intervalNanos == 0 ? slowNanos() : intervalNanos;
+    private void pace(Pace pace) {
+        if (!pace.equals(given)) {
+            adopt(pace);
+        }
+    }
+
+    private void adopt(Pace pace) {
+        given = pace;
+        long effectiveNanos = context.starved && pace.intervalNanos() == 0 ? slowNanos() : pace.intervalNanos();
         if (effectiveNanos != place.idleIntervalNanos()) {
             place.pace(effectiveNanos);
-            rootDuty.passOn(new AttachMessage.Pace(effectiveNanos));
             if (effectiveNanos == 0 && place.isRoot()) {
                 rootDuty.beatNow();
             }
         }
+        announceAll();
+    }
+
+    private void announceAll() {
+        childIdlesNanos = Long.MAX_VALUE;
+        children.all().forEach(this::announce);
+    }
+
+    private void announce(Child child) {
+        Pace pace = paceOf(child);
+        if (pace.equals(DATA_RATE) && afterNanos > 0) {
+            childIdlesNanos = Math.min(childIdlesNanos, child.activeUntilNanos);
+        }
+        if (!pace.equals(child.pace)) {
+            child.pace = pace;
+            context.sendOnLink(child.id(), pace);
+        }
+    }
+
+    private Pace paceOf(Child child) {
+        if (child.member.connectivityOrDirect().metered()) {
+            return new Pace(Math.max(place.idleIntervalNanos(), IdleSettings.METERED_INTERVAL.toNanos()));
+        }
+        if (place.isIdle()) {
+            return new Pace(place.idleIntervalNanos());
+        }
+        return isSettled() && afterNanos > 0 && context.now() >= child.activeUntilNanos ? new Pace(slowNanos()) : given;
     }
 
     /** The root needs no timer to become idle, because it wakes for every heartbeat. */
     long nextWakeNanos() {
-        return lasting && afterNanos > 0 ? activeAtNanos + afterNanos / REPORTS_PER_TIMEOUT : Long.MAX_VALUE;
+        return Math.min(childIdlesNanos, lastingDueNanos());
+    }
+
+    private long lastingDueNanos() {
+        return lasting.isPresent() && afterNanos > 0
+                ? lastingAtNanos + afterNanos / REPORTS_PER_TIMEOUT
+                : Long.MAX_VALUE;
     }
 
     void tick() {
-        if (context.now() >= nextWakeNanos()) {
-            active();
+        if (context.now() >= lastingDueNanos()) {
+            lasting.ifPresent(this::report);
         }
-        if (place.isRoot() && afterNanos > 0 && context.now() - activeAtNanos >= afterNanos) {
-            pace(slowNanos());
+        if (context.now() >= childIdlesNanos) {
+            announceAll();
+        }
+        if (place.isRoot() && afterNanos > 0 && context.now() - changedAtNanos >= afterNanos) {
+            pace(dataAtNanos > context.now() - afterNanos ? DATA_RATE : new Pace(slowNanos()));
         }
     }
 }

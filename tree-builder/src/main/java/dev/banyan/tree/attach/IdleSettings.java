@@ -5,7 +5,8 @@ import dev.banyan.tree.config.Section;
 import java.time.Duration;
 
 /**
- * When a tree counts as idle, and how slow its heartbeats are then. The root's values apply to the whole tree.
+ * When a link counts as idle, and how slow its heartbeats are then. A member's values apply to the links to its children. While the whole tree is
+ * idle, the root's interval applies.
  *
  * @param after time without data, joins and repairs after which the tree is idle; zero for never, otherwise at least 5 s
  * @param beaconInterval time between two root heartbeats of an idle tree; at most {@link #INTERVAL_MAX}
@@ -13,6 +14,9 @@ import java.time.Duration;
 public record IdleSettings(Duration after, Duration beaconInterval) {
     /** The longest interval that a member accepts from its parent. */
     public static final Duration INTERVAL_MAX = Duration.ofMinutes(1);
+
+    /** Keep-alives are twice as frequent: every 25 s, which is below the usual timeouts of NAT routers. */
+    static final Duration METERED_INTERVAL = Duration.ofSeconds(50);
 
     /** Members report their activity only about once a second. */
     private static final Duration AFTER_MIN = Duration.ofSeconds(5);

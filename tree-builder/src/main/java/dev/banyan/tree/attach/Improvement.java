@@ -15,12 +15,18 @@ import org.jspecify.annotations.Nullable;
 final class Improvement {
     private static final int MAX_SHIFT = 10;
 
+    /** The members of a branch that start together find each other in these looks, before the interval begins to double. */
+private static final int PROMPT_LOOKS_BEHIND_NAT = 3;
+
+/** Each look opens connections, so a metered node stops after this many further ones. */
+    private static final int METERED_LOOKS = 1;
+
     /** Three pings of an idle link. Until then, the delay from the root still includes the queues of starved nodes. */
     private static final long REMEASURE_NANOS = 30_000_000_000L;
 
     private final AttachParts parts;
     private final AttachContext context;
-    private boolean held;
+
     private int fruitless;
 
     /** The looks that were due in an idle tree since their interval reached its maximum. */
@@ -36,18 +42,23 @@ final class Improvement {
 
     /** While held, no voluntary move begins; one that is under way ends. */
     void hold(boolean nowHeld) {
-        held = nowHeld;
+        context.movesHeld = nowHeld;
         boolean voluntary =
                 parts.search.goal().filter(g -> g.urgency() == Urgency.MOVE).isPresent();
-        if (held && voluntary) {
+        if (isHeld() && voluntary) {
             parts.search.cancel("parent changes are paused");
         }
     }
 
+    /** A node behind NAT still looks for its site during a transfer, which it would otherwise receive separately. */
+    private boolean isHeld() {
+        return context.movesHeld && (!context.self.isBehindNat() || parts.place.hasLocalParent());
+    }
+
     /** The parent is new: looks for a better one begin anew. */
     void beginAnew() {
-        fruitless = 0;
-        idleLooks = 0;
+        fruitless = parts.place.hasLocalParent() ? 0 : -PROMPT_LOOKS_BEHIND_NAT;
+idleLooks = 0;
         schedule();
         if (promised != null) {
             // Whoever took this node's old place needs an answer and a link before it leaves its own.
@@ -62,7 +73,7 @@ final class Improvement {
 
     /** The root has named parents in a nearer site. It repeats that, so advice that comes at a bad time is dropped. */
     void advise(List<NodeId> parents) {
-        boolean busy = held || parts.departure.isLeaving() || parts.search.isActive();
+        boolean busy = context.movesHeld || parts.departure.isLeaving() || parts.search.isActive();
         if (!busy && parts.place.parent() != null && !parts.children.hasReservations()) {
             if (parts.children.freeSlots() == 0 && parents.stream().allMatch(this::isKnownToBeFull)) {
                 freeOneSlot();
@@ -109,7 +120,7 @@ final class Improvement {
     }
 
     long intervalNanos() {
-        long interval = Backoff.doubled(context.settings.improveInterval().toNanos(), Math.min(fruitless, MAX_SHIFT));
+        long interval = Backoff.doubled(context.settings.improveInterval().toNanos(), Math.max(0, Math.min(fruitless, MAX_SHIFT)));
         long most = Math.max(
                 context.settings.improveInterval().toNanos(),
                 context.settings.improveIntervalMax().toNanos());
@@ -117,7 +128,7 @@ final class Improvement {
     }
 
     long nextWakeNanos() {
-        boolean idle = held || parts.departure.isLeaving() || parts.place.parent() == null;
+        boolean idle = isHeld() || parts.departure.isLeaving() || parts.place.parent() == null;
         return idle ? Long.MAX_VALUE : nextNanos;
     }
 
@@ -132,11 +143,13 @@ final class Improvement {
         }
         // Outbound-only members even out by chance, over several looks, so these continue at their rate even in an idle
         // tree.
-        boolean balancing = parts.choice.takeImbalance();
+        boolean balancing = parts.choice.takeImbalance()
+                && !context.self.connectivityOrDirect().metered();
         fruitless += balancing ? 0 : 1;
         parts.reports.tellCoordinate();
         schedule();
-        if (held || parts.departure.isLeaving()) {
+        boolean savesTraffic = context.self.connectivityOrDirect().metered() && fruitless > METERED_LOOKS;
+        if (isHeld() || savesTraffic || parts.departure.isLeaving()) {
             return;
         }
         emptyOrphanSlot();

@@ -85,7 +85,7 @@ final class LinkSurvey {
         // The round trips of a starved node measure its queues.
         if (stale && !context.starved) {
             stale = false;
-            Links next = context.site().isLabelled() ? Links.NONE : summarize();
+            Links next = context.site().isLabelled() || context.self.isBehindNat() ? Links.NONE : summarize();
             if (differs(next, current)) {
                 current = next;
                 revision++;
@@ -120,6 +120,9 @@ final class LinkSurvey {
         long betweenNanos = Long.MAX_VALUE;
         List<NodeId> distant = new ArrayList<>();
         for (Children.Child child : parts.children.all()) {
+            if (child.member.isBehindNat()) {
+                continue;
+            }
             if (child.links.scattered()) {
                 return Links.SCATTERED;
             }

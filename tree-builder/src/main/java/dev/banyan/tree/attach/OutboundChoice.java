@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Picks the parent of a node that only dials out. By least cost, all such nodes would choose the root. They choose at random instead,
+ * Picks the parent of a node that only dials out, or of a node behind NAT outside its network. By least cost, all such nodes would choose the root. They choose at random instead,
  * among the parents that are near enough and in proportion to their free slots, so that nodes which search at the same time spread out.
  */
 final class OutboundChoice {
@@ -99,7 +99,8 @@ final class OutboundChoice {
                 .anyMatch(option ->
                         isNear(option.costNanos(), leastNanos) && option.freeSlots() - ownFreeSlots >= IMBALANCE_MIN);
         int imbalance = drawn.get().freeSlots() - ownFreeSlots;
-        long budget = Math.max(imbalance, context.settings.outboundSlots());
+        long budget = Math.max(
+                imbalance, context.self.isBehindNat() ? context.settings.natSlots() : context.settings.outboundSlots());
         return imbalance >= IMBALANCE_MIN && context.random.nextLong(2 * budget) < imbalance ? drawn : Optional.empty();
     }
 
@@ -108,7 +109,10 @@ final class OutboundChoice {
         long least = Long.MAX_VALUE;
         for (Known known : table.all()) {
             Position position = known.position;
-            if (position != null && position.attached() && table.lateRttNanos(known.node) != 0) {
+            if (position != null
+                    && position.attached()
+                    && table.lateRttNanos(known.node) != 0
+                    && (!context.self.isBehindNat() || context.isBehindNatFor(position.site()))) {
                 least = Math.min(least, costNanos(known, position));
             }
         }

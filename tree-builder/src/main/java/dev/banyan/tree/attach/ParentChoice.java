@@ -4,6 +4,7 @@ import dev.banyan.tree.attach.ParentSearch.Goal;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.PlaceReason.Verdict;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,10 +22,19 @@ final class ParentChoice {
      *
      * @param displaces whose place to take there; empty for a free slot
      * @param offers under whom that one may move afterwards; empty if it is to move under this node before
+     * @param lastResort whether an outbound slot will do
      */
-    record Choice(NodeId node, Optional<NodeId> displaces, Optional<NodeId> offers) {
+    record Choice(NodeId node, Optional<NodeId> displaces, Optional<NodeId> offers, boolean lastResort) {
+        Choice(NodeId node, Optional<NodeId> displaces, Optional<NodeId> offers) {
+            this(node, displaces, offers, false);
+        }
+
         Choice(NodeId node) {
             this(node, Optional.empty(), Optional.empty());
+        }
+
+        static Choice ofLastResort(NodeId node) {
+            return new Choice(node, Optional.empty(), Optional.empty(), true);
         }
     }
 
@@ -59,6 +69,51 @@ final class ParentChoice {
         if (!context.id().isDialable()) {
             return outbound.best(goal, answered, isUsable, redirects.keySet(), place);
         }
+        if (!context.self.isBehindNat()) {
+            return cheapest(goal, answered, isUsable, redirects, placesAsked, subtreeSize, freeSlots, place);
+        }
+        // Members in other networks cannot connect to this node, so towards them it behaves like a node that only dials
+        // out.
+        Optional<Choice> local = cheapest(
+                goal,
+                answered.stream().filter(this::isLocal).toList(),
+                isUsable,
+                localOnly(redirects),
+                placesAsked,
+                subtreeSize,
+                freeSlots,
+                place);
+        return local.isPresent() || (goal.urgency() == Urgency.MOVE && (place.hasLocalParent() || context.movesHeld))
+                ? local
+                : outbound.best(
+                        goal,
+                        answered.stream().filter(node -> !isLocal(node)).toList(),
+                        isUsable,
+                        redirects.keySet(),
+                        place);
+    }
+
+    /** Whether this node is not behind NAT, or the peer may be on its local network. */
+    private boolean isLocal(NodeId node) {
+        CandidateTable.Known known = table.get(node);
+        return known != null && known.position != null && !context.isBehindNatFor(known.position.site());
+    }
+
+    private Map<NodeId, List<ChildHint>> localOnly(Map<NodeId, List<ChildHint>> redirects) {
+        Map<NodeId, List<ChildHint>> local = new LinkedHashMap<>(redirects);
+        local.keySet().removeIf(node -> !isLocal(node));
+        return local;
+    }
+
+    private Optional<Choice> cheapest(
+            Goal goal,
+            Collection<NodeId> answered,
+            Predicate<NodeId> isUsable,
+            Map<NodeId, List<ChildHint>> redirects,
+            Set<NodeId> placesAsked,
+            int subtreeSize,
+            int freeSlots,
+            Place place) {
         CandidateTable.@Nullable Known open = null;
         CandidateTable.@Nullable Known full = null;
         long openCost = Long.MAX_VALUE;
@@ -111,7 +166,7 @@ final class ParentChoice {
      */
     Optional<Choice> placeOfSilentLeaf(
             Map<NodeId, List<ChildHint>> redirects, Set<NodeId> placesAsked, Predicate<NodeId> isSilent, Place place) {
-        for (Map.Entry<NodeId, List<ChildHint>> redirect : redirects.entrySet()) {
+        for (Map.Entry<NodeId, List<ChildHint>> redirect : localOnly(redirects).entrySet()) {
             CandidateTable.Known parent = table.get(redirect.getKey());
             Position position = parent == null ? null : parent.position;
             if (position == null || !position.attached() || !followsFittingRoot(position, place)) {

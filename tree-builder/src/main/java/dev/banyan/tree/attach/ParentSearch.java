@@ -14,6 +14,8 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -108,6 +110,7 @@ final class ParentSearch {
     private final Probes probes;
     private final Surroundings surroundings;
     private final ParentChoice choice;
+    private final LastResort lastResort;
     private final Reasons reasons;
 
     private Phase phase = Phase.IDLE;
@@ -135,6 +138,10 @@ final class ParentSearch {
     private final LinkedHashMap<NodeId, Integer> asked = new LinkedHashMap<>();
 
     private final Blocklist blocked;
+
+    /** The peers that granted a slot in this search, and to which no link could be opened. */
+    private final Set<NodeId> undialable = new TreeSet<>();
+
     /** Children whose places were asked for in this round: once is enough. */
     private final LinkedHashSet<NodeId> places = new LinkedHashSet<>();
 
@@ -145,6 +152,7 @@ final class ParentSearch {
             Place place,
             CandidateTable table,
             ParentChoice choice,
+            LastResort lastResort,
             Reasons reasons,
             Probes probes,
             Surroundings surroundings) {
@@ -154,6 +162,7 @@ final class ParentSearch {
         this.probes = probes;
         this.surroundings = surroundings;
         this.choice = choice;
+        this.lastResort = lastResort;
         this.reasons = reasons;
         this.blocked = new Blocklist(context);
     }
@@ -263,6 +272,8 @@ final class ParentSearch {
         redirects.clear();
         places.clear();
         asked.clear();
+        undialable.clear();
+        lastResort.roundEnded();
         requests.forget();
         blocked.dropExpired();
         probes.clear();
@@ -276,6 +287,16 @@ final class ParentSearch {
     /** Whether the node was asked in this search at all. */
     boolean hasAsked(NodeId node) {
         return asked.containsKey(node);
+    }
+
+    /** A peer has named members that may be on the local network of this node, which is behind NAT. */
+    void onLocalPeers(List<NodeId> peers) {
+        if (goal != null) {
+            peers.stream()
+                    .limit(NatMembers.NAMED_MAX)
+                    .filter(peer -> !hasAsked(peer))
+                    .forEach(toProbe::add);
+        }
     }
 
     void onProbed(NodeId node) {
@@ -357,7 +378,10 @@ final class ParentSearch {
             table.fruitless(from, (long) (context.settings.lookRevisit() * surroundings.lookNanos()));
         }
         int descended = redirects.size() - (context.starved ? 0 : BROAD_REDIRECTS_MAX);
-        boolean descends = descended > 0 && context.id().isDialable() && goal.urgency() != Urgency.MOVE;
+        boolean descends = descended > 0
+                && context.id().isDialable()
+                && !context.isBehindNatFor(redirected.position().site())
+                && goal.urgency() != Urgency.MOVE;
         if (descends && !goal.onlyAdvised() && descended < context.settings.lookLimit()) {
             choice.descend(hints, this::isUsable).ifPresent(preferred::add);
         }
@@ -470,6 +494,9 @@ final class ParentSearch {
 
     /** It has to answer a probe before it is asked again. */
     private void mayBeDead(NodeId peer) {
+        if (isDialling(peer)) {
+            undialable.add(peer);
+        }
         blocked.add(peer, blockNanos());
         answered.remove(peer);
         redirects.remove(peer);
@@ -541,6 +568,10 @@ final class ParentSearch {
                 surroundings.subtreeSize(),
                 surroundings.freeSlots(),
                 place);
+        if (best.isEmpty() && (g.persistent() || g.cause() == Cause.BETTER_ROOT)) {
+            best = lastResort.choose(
+                    redirects, node -> isSilent(node) || undialable.contains(node), surroundings::isExcluded);
+        }
         if (best.isEmpty() && g.urgency() != Urgency.MOVE && surroundings.freeSlots() > 0) {
             best = choice.placeOfSilentLeaf(redirects, places, this::isSilent, place);
         }
@@ -573,9 +604,12 @@ final class ParentSearch {
         return !blocked.contains(node) && !surroundings.isExcluded(node);
     }
 
-    /** A node that only dials out compares the free slots of its parent with those of others. */
+    /** A node without an ordinary slot compares the free slots of its parent with those of others. */
     private boolean isComparedParent(NodeId node) {
-        return !context.id().isDialable() && goal != null && goal.urgency() == Urgency.MOVE && place.hasParent(node);
+        return (!context.id().isDialable() || !place.hasLocalParent())
+                && goal != null
+                && goal.urgency() == Urgency.MOVE
+                && place.hasParent(node);
     }
 
     private long blockNanos() {
@@ -622,7 +656,8 @@ final class ParentSearch {
                 g.urgency(),
                 surroundings.subtreeSize(),
                 displaces,
-                wanted.offers());
+                wanted.offers(),
+                wanted.lastResort() ? Optional.of(true) : Optional.empty());
         dialsWithRequest = dataAddress.isPresent();
         if (dataAddress.isPresent()) {
             context.add(new Effect.OpenLink(node, dataAddress.get(), 0, Optional.of(request)));
@@ -645,6 +680,7 @@ final class ParentSearch {
         int fullMembers = redirects.size();
         redirects.clear();
         places.clear();
+        lastResort.roundEnded();
         answered.clear();
         surroundings.searchExhausted(fullMembers);
     }

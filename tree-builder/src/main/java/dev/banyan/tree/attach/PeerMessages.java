@@ -34,13 +34,17 @@ final class PeerMessages implements AttachMessage.Visitor {
     boolean handle(NodeId sender, AttachMessage message) {
         from = sender;
         timersStand = false;
+        if (context.id().isEdge() && !sender.isEdge() && parts.place.isRoot() && !parts.roster.contains(sender)) {
+            parts.reachability.heardOfOtherTree(sender, sender);
+        }
+        boolean isUnchanged = context.hasNoEffects();
         message.accept(this);
-        return timersStand;
+        return timersStand && isUnchanged;
     }
 
     @Override
     public void probeRequest(AttachMessage.ProbeRequest message) {
-        context.send(from, new AttachMessage.ProbeReply(message.sequence(), parts.admission.position(from)));
+        context.send(from, parts.admission.probed(from, message));
         timersStand = true;
     }
 
@@ -51,7 +55,10 @@ final class PeerMessages implements AttachMessage.Visitor {
         }
         long searchWakeNanos = parts.search.nextWakeNanos();
         parts.claims.answered(from);
-        parts.probes.onReply(from, message).ifPresent(parts.search::onProbed);
+        parts.probes.onReply(from, message).ifPresent(peer -> {
+            message.localPeers().ifPresent(parts.search::onLocalPeers);
+            parts.search.onProbed(peer);
+        });
         message.position().root().ifPresent(r -> parts.claims.heardOf(r, from));
         // Whatever here moves a timer of another part to an earlier time also asks for something.
         timersStand = context.hasNoEffects() && parts.search.nextWakeNanos() == searchWakeNanos;
@@ -131,10 +138,9 @@ final class PeerMessages implements AttachMessage.Visitor {
             if (missedIt && !parts.search.isMoving() && parts.place.isAttached()) {
                 parts.changes.recovered("the root heartbeat has resumed");
             }
-            if (parts.idle.forwardsHeartbeat(!wasAttached)) {
-                parts.rootDuty.passOn(new AttachMessage.RootHeartbeat(
-                        message.number(), parts.place.delayNanos(), message.heldNanos()));
-            }
+            parts.idle.passOn(
+                    new AttachMessage.RootHeartbeat(message.number(), parts.place.delayNanos(), message.heldNanos()),
+                    !wasAttached);
         }
     }
 
@@ -188,6 +194,11 @@ final class PeerMessages implements AttachMessage.Visitor {
                 child.attachNumber = Math.max(child.attachNumber, memberRecord.attachNumber());
                 child.member =
                         memberRecord.member().site().map(child.member::in).orElse(child.member);
+                child.member = memberRecord
+                        .member()
+                        .connectivity()
+                        .map(child.member::with)
+                        .orElse(child.member);
             }
         }
         parts.roster.apply(from, message.memberRecords());
@@ -255,8 +266,9 @@ final class PeerMessages implements AttachMessage.Visitor {
 
     @Override
     public void active(AttachMessage.Active message) {
-        if (parts.children.contains(from)) {
-            parts.idle.active();
+        Child child = parts.children.get(from);
+        if (child != null) {
+            parts.idle.reported(child, message);
         }
     }
 }

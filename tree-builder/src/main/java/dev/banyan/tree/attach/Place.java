@@ -50,8 +50,10 @@ final class Place {
     /** The interval between beacons while the tree is idle; 0 at the full rate. */
     private long idleIntervalNanos;
 
-    private long idleSlackNanos;
-    private long wokeAtNanos = Long.MIN_VALUE;
+    /** The slack before the last change of the rate, and when that was. */
+    private long formerSlackNanos;
+
+    private long pacedAtNanos = Long.MIN_VALUE;
 
     Place(AttachContext context) {
         this.context = context;
@@ -127,6 +129,11 @@ final class Place {
         return parentSite;
     }
 
+    /** Whether this node has a parent that no NAT router separates from it. */
+    boolean hasLocalParent() {
+        return parent != null && !context.isBehindNatFor(parentSite);
+    }
+
     void parentSite(Site site) {
         parentSite = Optional.of(site);
     }
@@ -160,9 +167,10 @@ final class Place {
         return factor * context.settings.beaconTimeout().toNanos() + slackNanos();
     }
 
-    /** What an idle tree adds to the timeout. It applies until the first beacon at the full rate has arrived. */
+    /** What an idle tree adds to the timeout. That of a slower rate applies until the first beacon at the new rate has arrived. */
     long slackNanos() {
-        return isIdle() || context.now() - beaconAge() < wokeAtNanos ? idleSlackNanos : 0;
+        return Math.max(
+                slackNanos(idleIntervalNanos), context.now() - beaconAge() < pacedAtNanos ? formerSlackNanos : 0);
     }
 
     /** More than one interval, so that the link to a frozen node becomes suspect before its subtree misses a beacon. */
@@ -184,12 +192,9 @@ final class Place {
 
     /** Sets the interval of an idle tree, or the full rate for 0. */
     void pace(long intervalNanos) {
+        formerSlackNanos = slackNanos();
+        pacedAtNanos = context.now();
         idleIntervalNanos = intervalNanos;
-        if (isIdle()) {
-            idleSlackNanos = slackNanos(intervalNanos);
-        } else {
-            wokeAtNanos = context.now();
-        }
     }
 
     /** This node did not run for a while, so a beacon may be waiting unread. Extends the wait for it once. */
@@ -249,6 +254,11 @@ final class Place {
         parentDelayNanos = 0;
         parentRttNanos = 0;
         beaconAtNanos = context.now();
+    }
+
+    /** This node is the root, and its own description has changed. */
+    void rootChanged() {
+        root = context.self;
     }
 
     /**

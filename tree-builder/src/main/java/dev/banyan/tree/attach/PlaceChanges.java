@@ -138,6 +138,8 @@ final class PlaceChanges {
         parts.reports.beginAnew();
         parts.linkSurvey.beginAnew();
         parts.improvement.beginAnew();
+        parts.lastResort.attached();
+        parts.reachability.treesMerged();
         tellParentChanged(
                 old,
                 Optional.of(found.node()),
@@ -172,6 +174,20 @@ final class PlaceChanges {
             parts.rootDuty.present(oldRoot.id());
         }
         parts.failover.refresh();
+    }
+
+    /** Publishes a change of this node's rank, slots, site or connectivity. */
+    void selfChanged(String reason) {
+        // A request that is under way carries the old values.
+        Optional<Goal> needed = parts.search.goal().filter(Goal::persistent);
+        parts.search.cancel(reason);
+        if (place.isRoot()) {
+            place.rootChanged();
+            parts.rootDuty.passOnAncestorPath();
+        } else {
+            place.renew();
+        }
+        needed.ifPresent(goal -> parts.search.begin(goal, List.of()));
     }
 
     private @Nullable NodeId leaveParent(String reason) {
@@ -209,7 +225,7 @@ final class PlaceChanges {
                 child, new MembershipRecord(removed.member, removed.attachNumber, Optional.empty(), gone, left));
         if (gone || removed.silent) {
             // The tree builders must run to notice the loss.
-            parts.idle.active();
+            parts.idle.treeChanged();
         }
         parts.rootDuty.pollSoon();
         parts.handover.childGone(child);

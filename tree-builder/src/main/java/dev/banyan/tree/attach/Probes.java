@@ -42,7 +42,10 @@ final class Probes {
             unanswered.remove(unanswered.keySet().iterator().next());
         }
         deadlineNanos = Math.max(deadlineNanos, context.now() + context.patient(context.settings.probeTimeout()));
-        context.send(node, new AttachMessage.ProbeRequest(sequence));
+        context.send(
+                node,
+                new AttachMessage.ProbeRequest(
+                        sequence, context.self.isBehindNat() ? context.self.site() : Optional.empty()));
     }
 
     /** Restarts the timing of the unanswered probes to a peer, in any of its incarnations. */

@@ -129,6 +129,7 @@ final class RootClaims {
         if (context.id().isDialable() && context.self.rank().isBetterThan(root.rank())) {
             heardOfWorse(root, from);
         } else if (place.isRoot() && !parts.roster.contains(root.id())) {
+            parts.reachability.heardOfOtherTree(root.id(), from);
             if (!parts.search.isActive()) {
                 parts.search.begin(Goal.once(Cause.BETTER_ROOT, Urgency.JOIN), List.of(root.id(), from));
             }

@@ -21,6 +21,7 @@ final class RootDuty {
     private long nextPollNanos = Long.MAX_VALUE;
     private long number;
     private int pollTurn;
+    private @Nullable NodeId polledNext;
     private List<NodeId> contacts = List.of();
 
     RootDuty(AttachContext context, Place place, Children children, SubtreeMembers roster) {
@@ -75,7 +76,7 @@ final class RootDuty {
         if (context.now() >= nextBeaconNanos) {
             nextBeaconNanos = context.now() + place.beaconIntervalNanos();
             refreshSuccessor();
-            passOn(new AttachMessage.RootHeartbeat(++number, 0, 0));
+            passOnHeartbeat(new AttachMessage.RootHeartbeat(++number, 0, 0), place.idleIntervalNanos());
         }
         if (context.now() >= nextPollNanos) {
             nextPollNanos = context.now()
@@ -94,11 +95,30 @@ final class RootDuty {
         }
     }
 
+    /**
+     * Sends a heartbeat to the children whose turn it is. A link that is slower than this node's skips most of them.
+     *
+     * @param intervalNanos between the heartbeats that reach this node; 0 at the full rate
+     */
+    void passOnHeartbeat(AttachMessage.RootHeartbeat heartbeat, long intervalNanos) {
+        for (Child child : children.all()) {
+            long childNanos = child.pace.intervalNanos();
+            if (childNanos <= intervalNanos
+                    || child.heartbeatAtNanos <= context.now() + intervalNanos / 2 - childNanos) {
+                child.heartbeatAtNanos = context.now();
+                context.sendOnLink(child.id(), heartbeat);
+            }
+        }
+    }
+
+    /** Lets no link skip the next heartbeat. */
+    void sendNextHeartbeatToAll() {
+        children.all().forEach(child -> child.heartbeatAtNanos = Long.MIN_VALUE);
+    }
+
     /** Tells a new child all that the others were told before. */
     void greet(NodeId child) {
-        if (place.isIdle()) {
-            context.sendOnLink(child, new AttachMessage.Pace(place.idleIntervalNanos()));
-        }
+
         if (place.root() != null) {
             context.sendOnLink(child, ancestorPath(place.root()));
         }
@@ -113,6 +133,8 @@ final class RootDuty {
         Member root = place.root();
         if (root != null) {
             passOn(ancestorPath(root));
+            // A child counts as detached until it has a heartbeat of a new root.
+            sendNextHeartbeatToAll();
         }
     }
 
@@ -137,6 +159,10 @@ final class RootDuty {
 
     /** Presents itself to the rendezvous and, in turn, to a contact that is not in its tree. */
     private void poll() {
+        if (polledNext != null && !roster.contains(polledNext)) {
+            present(polledNext);
+        }
+        polledNext = null;
         Optional<NodeId> rendezvous = rendezvous().filter(r -> !roster.contains(r));
         rendezvous.ifPresent(this::present);
         for (int i = 0; i < contacts.size(); i++) {
@@ -147,6 +173,11 @@ final class RootDuty {
                 return;
             }
         }
+    }
+
+    /** Includes a member in the next poll. */
+    void pollNext(NodeId member) {
+        polledNext = member;
     }
 
     void present(NodeId to) {

@@ -89,6 +89,12 @@ final class SearchSurroundings implements ParentSearch.Surroundings {
         if (!context.id().isDialable()) {
             return outboundProspects();
         }
+        if (!parts.place.hasLocalParent()) {
+            // The root knows all members that share this node's public address.
+            LinkedHashSet<NodeId> peers = new LinkedHashSet<>(outboundProspects());
+            Optional.ofNullable(parts.place.root()).ifPresent(root -> peers.add(root.id()));
+            return new ArrayList<>(peers);
+        }
         LinkedHashSet<NodeId> prospects = new LinkedHashSet<>();
         parts.improvement.promised().ifPresent(prospects::add);
         prospects.addAll(parts.prospects.within(

@@ -13,7 +13,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -51,27 +50,49 @@ final class SiteDuty {
     /** The label has changed. Without one, an inferred site stays. */
     void labelled(Site site) {
         if (site.isLabelled() || context.site().isLabelled()) {
-            moveTo(site);
+            moveTo(site.isLabelled() ? site : unlabelledSite());
         }
     }
 
+    /** This node has a new public address, or is no longer behind NAT. The caller publishes the change. */
+    void natChanged() {
+        Site site = context.site();
+        Site unlabelled = unlabelledSite();
+        if (!site.isLabelled() && (site.isNatSite() || unlabelled.isNatSite()) && !site.sharesNetworkWith(unlabelled)) {
+            enter(unlabelled);
+        }
+    }
+
+    /** A node behind NAT belongs to the site of a parent behind NAT, which it has evidently reached, and otherwise founds its own. */
+    private Site unlabelledSite() {
+        if (!context.self.isBehindNat()) {
+            return Site.NONE;
+        }
+        return parts.place
+                .parentSite()
+                .filter(site -> parts.place.parent() != null && site.isNatSite())
+                .orElseGet(() -> Site.behindNat(
+                        context.self.connectivityOrDirect().publicAddress(),
+                        context.id().name()));
+    }
+
     private void moveTo(Site site) {
+        if (enter(site) && !parts.place.isRoot()) {
+            parts.changes.selfChanged("this node is in another site");
+        }
+    }
+
+    /** Returns whether the site has changed. */
+    private boolean enter(Site site) {
         if (site.equals(context.site())) {
-            return;
+            return false;
         }
         context.self = context.self.in(site);
         context.tell(new TreeEvent.SiteChanged(site));
         parts.children.all().forEach(child -> context.sendOnLink(child.id(), new SiteMessage.ParentSite(site)));
         parts.linkSurvey.changed();
         seenRevision = -1;
-        if (parts.place.isRoot()) {
-            return;
-        }
-        // A request that is under way carries the old site.
-        Optional<ParentSearch.Goal> needed = parts.search.goal().filter(ParentSearch.Goal::persistent);
-        parts.search.cancel("this node is in another site");
-        parts.place.renew();
-        needed.ifPresent(goal -> parts.search.begin(goal, List.of()));
+        return true;
     }
 
     /** The site may have changed since the child was accepted. */
@@ -140,7 +161,7 @@ final class SiteDuty {
         MemberTree tree = new MemberTree(context.self);
         parts.roster.forEach(tree::add);
         // The round trips of a starved node measure its queues. The advice does not depend on them.
-        List<SiteMessage> messages = new ArrayList<>(inferenceDue && !context.starved ? infer(tree) : List.of());
+        List<SiteMessage> messages = new ArrayList<>(inferenceDue && !context.starved ? infer() : List.of());
         List<SiteMessage.Advise> advice = SiteAdvice.of(tree);
         messages.addAll(advice);
         Reader fromRoot = new Reader(true, null);
@@ -148,8 +169,16 @@ final class SiteDuty {
         return inferenceDue || !advice.isEmpty();
     }
 
-    private List<SiteMessage> infer(MemberTree tree) {
+    /** Members behind NAT have their own sites, and cannot be measured. */
+    private List<SiteMessage> infer() {
+        MemberTree tree = new MemberTree(context.self);
+        parts.roster.forEach((member, parent) -> {
+            if (!member.isBehindNat()) {
+                tree.add(member, parent);
+            }
+        });
         boolean possible = context.settings.infersSites()
+                && !context.self.isBehindNat()
                 && tree.members().stream()
                         .allMatch(member ->
                                 member.site().filter(site -> !site.isLabelled()).isPresent());
@@ -190,6 +219,9 @@ final class SiteDuty {
         public void parentSite(SiteMessage.ParentSite message) {
             if (fromAbove) {
                 parts.place.parentSite(message.site());
+                if (context.site().isNatSite() && message.site().isNatSite()) {
+                    moveTo(message.site());
+                }
             }
         }
 
@@ -206,7 +238,10 @@ final class SiteDuty {
         public void assign(SiteMessage.Assign message) {
             boolean isForThisNode =
                     fromAbove && passDown(message.members(), below -> new SiteMessage.Assign(below, message.site()));
-            if (isForThisNode && !context.site().isLabelled() && !message.site().isLabelled()) {
+            if (isForThisNode
+                    && !context.site().isLabelled()
+                    && !message.site().isLabelled()
+                    && !context.self.isBehindNat()) {
                 moveTo(message.site());
             }
         }

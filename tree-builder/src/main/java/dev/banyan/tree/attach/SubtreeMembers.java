@@ -16,6 +16,7 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
 
     private final AttachContext context;
     private final Place place;
+    private final NatMembers behindNat = new NatMembers();
     /** The best of all; null: to be looked for when somebody asks. */
     private @Nullable Member best;
 
@@ -48,6 +49,10 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
     /** Membership records refused because the roster was at its bound. */
     long refusedCount() {
         return refused;
+    }
+
+    NatMembers behindNat() {
+        return behindNat;
     }
 
     Optional<Member> best() {
@@ -89,16 +94,19 @@ final class SubtreeMembers extends SubtreeRoster<MembershipRecord> {
         }
         revision++;
         if (before != null && !before.member().equals(now.member())) {
+            behindNat.remove(before.member());
             best = null;
         } else if (best != null || size() == 1) {
             best = better(best, now.member());
         }
+        behindNat.add(now.member());
         context.tell(new TreeEvent.MemberAttached(now.member(), now.parent().orElseThrow()));
     }
 
     @Override
     protected void forgotten(MembershipRecord last, Loss loss) {
         revision++;
+        behindNat.remove(last.member());
         if (last.member().equals(best)) {
             best = null;
         }

@@ -21,6 +21,10 @@ public final class BuilderCore implements TreeProtocol {
     private final TreeSet<NodeId> foreign = new TreeSet<>();
 
     private long foreignMessages;
+
+    /** While the member is behind NAT, its builder is suspended, so that no other builder offers it as a candidate. */
+    private boolean behindNat;
+
     /** Changes only when the builder handles something; asking anew for every message would cost more than the message. */
     private long wakeNanos = NEVER;
 
@@ -37,6 +41,9 @@ public final class BuilderCore implements TreeProtocol {
 
     @Override
     public List<Effect> handle(long nowNanos, Input input) {
+        if (input instanceof Input.NatTested tested) {
+            return natTested(nowNanos, !tested.publicAddress().isEmpty());
+        }
         if (input instanceof Input.Received received) {
             return received(nowNanos, received);
         }
@@ -52,7 +59,16 @@ public final class BuilderCore implements TreeProtocol {
         return build(nowNanos, input);
     }
 
+    private List<Effect> natTested(long nowNanos, boolean nowBehindNat) {
+        boolean resumes = behindNat && !nowBehindNat && !contacts.isEmpty();
+        behindNat = nowBehindNat;
+        return resumes ? build(nowNanos, new Input.ContactsChanged(contacts)) : List.of();
+    }
+
     private List<Effect> build(long nowNanos, Input input) {
+        if (behindNat && !(input instanceof Input.IdleChanged)) {
+            return List.of();
+        }
         List<Effect> effects = builder.handle(nowNanos, input);
         wakeNanos = builder.nextWakeNanos();
         return effects;
@@ -92,6 +108,6 @@ public final class BuilderCore implements TreeProtocol {
 
     @Override
     public long nextWakeNanos() {
-        return wakeNanos;
+        return behindNat ? NEVER : wakeNanos;
     }
 }

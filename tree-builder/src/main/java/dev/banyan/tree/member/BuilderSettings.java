@@ -34,13 +34,13 @@ public record BuilderSettings(
     }
 
     /**
-     * A fresh builder. A member that cannot be dialled takes no part in the protocol.
+     * A fresh builder. A member that cannot be dialled, or is metered, takes no part in the protocol.
      *
      * @param self whose it is
      * @param random its only source of chance
      */
     public TreeProtocol create(Member self, RandomGenerator random) {
-        if (!self.id().isDialable()) {
+        if (!self.id().isDialable() || self.connectivityOrDirect().metered()) {
             return new IdleBuilder();
         }
         return switch (protocol) {

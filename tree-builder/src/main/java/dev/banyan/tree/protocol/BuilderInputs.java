@@ -57,4 +57,9 @@ public abstract class BuilderInputs implements Input.Visitor<Boolean> {
     public Boolean siteLabelled(Input.SiteLabelled input) {
         return false;
     }
+
+    @Override
+    public Boolean natTested(Input.NatTested input) {
+        return false;
+    }
 }

@@ -121,8 +121,17 @@ public sealed interface Input {
         }
     }
 
-    /** The node needs heartbeats at the full rate: now, and if {@code lasting}, until the next such input. */
-    record Activity(boolean lasting) implements Input {
+    /**
+     * The node needs heartbeats at the full rate: now, and if {@code lasting}, until the next such input.
+     *
+     * @param dataOnly whether only the links between this node and the root need that rate
+     */
+    record Activity(boolean lasting, boolean dataOnly) implements Input {
+        /** Activity that concerns the whole tree. */
+        public Activity(boolean lasting) {
+            this(lasting, false);
+        }
+
         @Override
         public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
             return visitor.activity(this);
@@ -150,6 +159,14 @@ public sealed interface Input {
         @Override
         public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
             return visitor.siteLabelled(this);
+        }
+    }
+
+    /** A seed has tested whether it can connect to the node; see {@link Connectivity#publicAddress}. */
+    record NatTested(String publicAddress) implements Input {
+        @Override
+        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
+            return visitor.natTested(this);
         }
     }
 
@@ -192,6 +209,8 @@ public sealed interface Input {
         R idleChanged(IdleChanged input);
 
         R siteLabelled(SiteLabelled input);
+
+        R natTested(NatTested input);
 
         R leaveRequested(LeaveRequested input);
     }

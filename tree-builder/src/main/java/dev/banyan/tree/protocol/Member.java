@@ -10,13 +10,21 @@ import java.util.Optional;
  * @param slots most children it takes (its fan-out); 0 makes it a leaf for ever. Always 0 if it cannot be dialled
  * @param dataAddress {@code host:port} where its links are accepted
  * @param site absent if the member, or one that relayed this record, runs a version without sites
+ * @param connectivity absent if the member, or one that relayed this record, runs 0.2.0 or earlier
  */
-public record Member(NodeId id, Rank rank, int slots, String dataAddress, Optional<Site> site) {
+public record Member(
+        NodeId id, Rank rank, int slots, String dataAddress, Optional<Site> site, Optional<Connectivity> connectivity) {
+    private static final Optional<Connectivity> DIRECT = Optional.of(Connectivity.DIRECT);
     private static final Optional<Site> NO_SITE = Optional.of(Site.NONE);
 
     /** A member without a site label. */
     public Member(NodeId id, Rank rank, int slots, String dataAddress) {
-        this(id, rank, slots, dataAddress, NO_SITE);
+        this(id, rank, slots, dataAddress, NO_SITE, DIRECT);
+    }
+
+    /** As 0.2.0 and earlier send it. */
+    public Member(NodeId id, Rank rank, int slots, String dataAddress, Optional<Site> site) {
+        this(id, rank, slots, dataAddress, site, Optional.empty());
     }
 
     public Member {
@@ -28,7 +36,32 @@ public record Member(NodeId id, Rank rank, int slots, String dataAddress, Option
 
     /** Returns this member in another site. */
     public Member in(Site other) {
-        return new Member(id, rank, slots, dataAddress, Optional.of(other));
+        return new Member(id, rank, slots, dataAddress, Optional.of(other), connectivity);
+    }
+
+    /** Returns this member with another connectivity. */
+    public Member with(Connectivity other) {
+        return new Member(id, rank, slots, dataAddress, site, Optional.of(other));
+    }
+
+    /** Returns this member with another root preference and number of slots. */
+    public Member ranked(int preference, int otherSlots) {
+        return new Member(id, new Rank(preference, rank.age(), id), otherSlots, dataAddress, site, connectivity);
+    }
+
+    /** The connectivity; {@link Connectivity#DIRECT} if it is unknown. */
+    public Connectivity connectivityOrDirect() {
+        return connectivity.orElse(Connectivity.DIRECT);
+    }
+
+    /** See {@link Connectivity#isBehindNat}. */
+    public boolean isBehindNat() {
+        return connectivityOrDirect().isBehindNat();
+    }
+
+    /** Whether this member is behind NAT, and a peer in that site is not on its local network. */
+    public boolean isBehindNatFor(Site peer) {
+        return isBehindNat() && !siteOrNone().sharesNetworkWith(peer);
     }
 
     /** The site; {@link Site#NONE} if it is unknown. */
@@ -43,6 +76,7 @@ public record Member(NodeId id, Rank rank, int slots, String dataAddress, Option
                 + rank.wireBytes()
                 + WireBytes.of(slots)
                 + WireBytes.of(dataAddress)
-                + WireBytes.of(site, Site::wireBytes);
+                + WireBytes.of(site, Site::wireBytes)
+                + WireBytes.of(connectivity, Connectivity::wireBytes);
     }
 }

@@ -10,13 +10,15 @@ import java.util.stream.Collectors;
  *
  * @param path the names of its levels from the outermost, separated by slashes, as in {@code eu/zone-a}; empty for {@link #NONE}. At most
  *     {@value #PATH_CHARS_MAX} characters
- * @param inferred whether the root derived it from round-trip times instead of a label
+ * @param inferred whether it was derived from round-trip times or a public address instead of a label
  */
 public record Site(String path, boolean inferred) implements Comparable<Site> {
     /** Members without a label form one site. */
     public static final Site NONE = new Site("", false);
 
     public static final int PATH_CHARS_MAX = 128;
+
+    private static final String NAT = "nat-";
 
     public Site {
         if (path.length() > PATH_CHARS_MAX || path.chars().anyMatch(Character::isISOControl)) {
@@ -36,8 +38,33 @@ public record Site(String path, boolean inferred) implements Comparable<Site> {
 
     /** Returns an inferred site, which is named after one of its members and has a single level. */
     public static Site around(String member) {
-        String name = "near-" + member.replaceAll("[/\\p{Cc}]", "-");
+        return inferred("near-", member);
+    }
+
+    /** Returns the site that a member behind NAT founds. It includes the member's name, because unrelated networks can share a public address. */
+    public static Site behindNat(String publicAddress, String member) {
+        return inferred(NAT + publicAddress + "/", member);
+    }
+
+    private static Site inferred(String prefix, String member) {
+        String name = prefix + member.replaceAll("[/\\p{Cc}]", "-");
         return new Site(name.substring(0, Math.min(name.length(), PATH_CHARS_MAX)), true);
+    }
+
+    /** Whether this site was created by {@link #behindNat}. */
+    public boolean isNatSite() {
+        return inferred && path.startsWith(NAT);
+    }
+
+    /** Returns a key that is equal for sites whose members may be on one local network: the public address of a NAT site, and otherwise the path. */
+    public String network() {
+        int end = isNatSite() ? path.indexOf('/') : -1;
+        return end < 0 ? path : path.substring(0, end);
+    }
+
+    /** Whether both sites have the same {@link #network}. */
+    public boolean sharesNetworkWith(Site other) {
+        return network().equals(other.network());
     }
 
     /** Whether this is {@link #NONE}. */

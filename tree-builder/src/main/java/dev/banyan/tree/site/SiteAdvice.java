@@ -114,7 +114,7 @@ public final class SiteAdvice {
             Visit at = open.remove();
             int freeSlots = at.member().slots();
             for (Member child : tree.childrenOf(at.member())) {
-                freeSlots -= child.id().isDialable() ? 1 : 0;
+                freeSlots -= child.id().isDialable() && !child.isBehindNatFor(site) ? 1 : 0;
                 // A version without sites takes no advice and forwards none.
                 if (child.site().isPresent()) {
                     boolean inside = site.distanceTo(child.siteOrNone()) == 0;
@@ -123,7 +123,10 @@ public final class SiteAdvice {
                 }
             }
             if (at.member().slots() > 0) {
-                addHost(new Host(at.member().id(), at.depth(), hostCount++, freeSlots), keys);
+                // Only its own site can connect to a member behind NAT.
+                addHost(
+                        new Host(at.member().id(), at.depth(), hostCount++, freeSlots),
+                        at.member().isBehindNat() ? keys.subList(0, 1) : keys);
             }
         }
     }

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.coordinator;
 
 import dev.banyan.overlay.bulk.plan.ExtraRelays;
+import dev.banyan.overlay.bulk.plan.PairReachability;
 import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.plan.Route;
 import dev.banyan.overlay.bulk.plan.StripePlan;
@@ -16,11 +17,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,7 +38,7 @@ final class MemberTracker {
     private final KnownTransfers transfers;
     private final DisconnectedMembers lost;
     private final JoiningMembers arrivals;
-    private final SpokeSites spokes = new SpokeSites();
+    private final FailedDials failedDials = new FailedDials();
     private final IncrementalWork work = new IncrementalWork();
     private long nowNanos;
     /** Not null at the root; this node included. Changes by {@link #work} alone, but for what is known of a member. */
@@ -283,6 +285,8 @@ final class MemberTracker {
         if (all == null) {
             return;
         }
+        failedDials.forget(
+                detached.stream().map(TreeEvent.MemberDetached::member).collect(Collectors.toCollection(TreeSet::new)));
         work.forEach(detached, member -> {
             if (member.departure() != TreeEvent.Departure.LOST) {
                 exited(member.member());
@@ -405,7 +409,7 @@ final class MemberTracker {
         NavigableMap<NodeId, RosterMember> all = members;
         if (all != null) {
             NodeId source = transfer.header.source();
-            spokes.expire(nowNanos);
+            failedDials.expire(nowNanos);
             // The recipients of a download register themselves, so it needs no pass over the roster.
             NavigableMap<NodeId, RosterMember> candidates =
                     transfer.header.kind().distribution().namesRecipients()
@@ -429,15 +433,16 @@ final class MemberTracker {
         }
     }
 
-    /** The sites that should not relay to other sites. */
-    SortedSet<Site> spokes() {
-        return members == null ? new TreeSet<>() : spokes.among(members);
+    /** Which members can connect to which. Call only while {@link #members} is not null. */
+    PairReachability reachability() {
+        return failedDials.among(Objects.requireNonNull(members()));
     }
 
-    /** Records the outcome of a dial between sites, and returns whether this node is the root. */
+    /** Records the outcome of a dial, and returns whether this node is the root. */
     boolean told(TransferMessage.Reachability report) {
-        if (members != null && members.containsKey(report.member())) {
-            spokes.reported(report, nowNanos);
+        RosterMember member = members == null ? null : members.get(report.member());
+        RosterMember peer = members == null ? null : members.get(report.peer());
+        if (member != null && peer != null && failedDials.reported(member, peer, report.reachable(), nowNanos)) {
             for (TransferRecord transfer : transfers.all()) {
                 transfer.schedule.rosterChanged();
                 transfer.markDirty();

@@ -10,14 +10,16 @@ import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** A {@link Route} in a message, which lists each peer once and refers to it by index. */
+/** A {@link Route} in a message, which lists each peer once and refers to it by index. The last two lists are its {@link Route.Reversals}, and absent if empty. */
 public record PackedRoute(
         NodeId node,
         boolean seated,
         boolean recipient,
         List<List<Integer>> candidates,
         List<Integer> children,
-        Optional<List<Integer>> pullPeers) {
+        Optional<List<Integer>> pullPeers,
+        Optional<List<Integer>> dialledChildren,
+        Optional<List<Integer>> diallingParents) {
     public PackedRoute {
         candidates = candidates.stream().map(List::copyOf).toList();
         children = List.copyOf(children);
@@ -25,7 +27,9 @@ public record PackedRoute(
                 && candidates.size() <= StripeSet.COUNT_MAX
                 && candidates.stream().allMatch(ofStripe -> ofStripe.size() <= Route.CANDIDATES_MAX)
                 && children.size() <= Route.CHILDREN_MAX
-                && pullPeers.map(List::size).orElse(0) <= Route.PULL_PEERS_MAX;
+                && pullPeers.map(List::size).orElse(0) <= Route.PULL_PEERS_MAX
+                && dialledChildren.map(List::size).orElse(0) <= Route.CHILDREN_MAX
+                && diallingParents.map(List::size).orElse(0) <= StripeSet.COUNT_MAX;
         if (!fits) {
             throw new IllegalArgumentException("the route of " + node + " has an invalid number of stripes or peers");
         }
@@ -42,11 +46,20 @@ public record PackedRoute(
                 route.recipient(),
                 route.candidates().stream().map(pack).toList(),
                 pack.apply(route.children()),
-                route.pullPeers().map(pack));
+                route.pullPeers().map(pack),
+                Optional.of(route.reversals().children())
+                        .filter(peers -> !peers.isEmpty())
+                        .map(pack),
+                Optional.of(route.reversals().parents())
+                        .filter(peers -> !peers.isEmpty())
+                        .map(pack));
     }
 
     void requireIndicesBelow(int peerCount) {
-        if (Stream.concat(candidates.stream(), Stream.of(children, pullPeers.orElse(List.of())))
+        if (Stream.concat(
+                        candidates.stream(),
+                        Stream.of(Optional.of(children), pullPeers, dialledChildren, diallingParents)
+                                .flatMap(Optional::stream))
                 .flatMap(List::stream)
                 .anyMatch(index -> index < 0 || index >= peerCount)) {
             throw new IllegalArgumentException(
@@ -63,6 +76,9 @@ public record PackedRoute(
                 recipient,
                 candidates.stream().map(unpack).toList(),
                 unpack.apply(children),
-                pullPeers.map(unpack));
+                pullPeers.map(unpack),
+                new Route.Reversals(
+                        dialledChildren.map(unpack).orElse(List.of()),
+                        diallingParents.map(unpack).orElse(List.of())));
     }
 }

@@ -1,14 +1,13 @@
 package dev.banyan.overlay.bulk.coordinator;
 
+import dev.banyan.overlay.bulk.plan.PairReachability;
 import dev.banyan.overlay.bulk.plan.PlanJob;
 import dev.banyan.overlay.bulk.plan.RosterMember;
 import dev.banyan.overlay.bulk.plan.StripePlan;
 import dev.banyan.overlay.bulk.plan.StripePlanner;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,9 +62,9 @@ final class PlanSchedule {
         ratesChanged = true;
     }
 
-    /** See {@link StripePlanner#spokes}. Call only right before {@link #begin}, when no job uses the planner. */
-    void spokes(SortedSet<Site> sites) {
-        planner.spokes(sites);
+    /** See {@link StripePlanner#reachability}. Call only right before {@link #begin}, when no job uses the planner. */
+    void reachability(PairReachability known) {
+        planner.reachability(known);
     }
 
     /** When {@link #begin} is due, or {@link TreeProtocol#NEVER}. */

@@ -8,6 +8,7 @@ import dev.banyan.overlay.bulk.transfer.StripeSet;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -58,7 +59,7 @@ final class Planning {
         }
         long epoch = transfer.planVersion().map(StripePlan.Version::epoch).orElse(0L) + 1;
         StripePlan.Version version = new StripePlan.Version(epoch, neighbourhood.self);
-        transfer.schedule.spokes(roster.spokes());
+        transfer.schedule.reachability(roster.reachability());
         PlanJob job = transfer.schedule.begin(members, version, starved, nowNanos);
         if (transfer.header.recipients().isSelection()
                 || (members.size() > WHOLE_SEATS_MAX && roster.supportsRoutes())) {
@@ -190,6 +191,9 @@ final class Planning {
             if (!fits) {
                 return Optional.of("it assigns " + seat.node() + " the parents " + seat.parents() + " in " + stripes
                         + " stripes over " + count + " members");
+            }
+            if (seat.dialledChildren().orElse(List.of()).stream().anyMatch(child -> child < 0 || child >= count)) {
+                return Optional.of("it has " + seat.node() + " dial a member that it does not list");
             }
         }
         return Optional.empty();

@@ -19,6 +19,11 @@ final class Redial {
     private long dueNanos = Long.MIN_VALUE;
     private long upNanos;
 
+    /** Whether a dial is under way. */
+    boolean isDialling() {
+        return state == State.DIALLING;
+    }
+
     boolean isDue(long nowNanos) {
         return state == State.DOWN && nowNanos >= dueNanos;
     }

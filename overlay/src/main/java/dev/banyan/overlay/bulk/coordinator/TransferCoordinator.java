@@ -38,6 +38,8 @@ public final class TransferCoordinator {
         ORDERLY,
         /** The peer is not there, or nothing comes from it. */
         LOST,
+        /** A dial has not reached the peer. */
+        UNREACHABLE,
         /** The peer sent what breaks the rules, or chunks with wrong digests. */
         PEER_AT_FAULT
     }
@@ -55,6 +57,7 @@ public final class TransferCoordinator {
     private final KnownTransfers transfers;
     private final MemberTracker roster;
     private final AccessReports access;
+    private final DialReports dialReports;
     private final Planning planning;
     private final Upstreams upstreams;
     private final Lifecycle lifecycle;
@@ -73,7 +76,8 @@ public final class TransferCoordinator {
         this.roster = new MemberTracker(self, settings, transfers, group);
         this.access = new AccessReports(neighbourhood, transfers, roster);
         this.lifecycle = new Lifecycle(neighbourhood, settings, transfers, roster, access, effects::add);
-        this.upstreams = new Upstreams(neighbourhood, lifecycle, access, effects::add);
+        this.dialReports = new DialReports(neighbourhood, access);
+        this.upstreams = new Upstreams(neighbourhood, lifecycle, dialReports, effects::add);
         RouteDistribution routes = new RouteDistribution(neighbourhood, settings, group, roster, upstreams);
         this.planning = new Planning(neighbourhood, settings, roster, upstreams, routes, effects::add);
         this.leaving = new GracefulLeave(transfers, settings, effects::add);
@@ -140,9 +144,10 @@ public final class TransferCoordinator {
     public List<CoordinatorEffect> bulkLinkOpened(long nowNanos, TransferId id, NodeId peer) {
         TransferRecord transfer = transfers.get(id);
         if (transfer != null) {
+            boolean dialled = transfer.redial(peer).filter(Redial::isDialling).isPresent();
             transfer.redial(peer).ifPresent(redial -> redial.opened(nowNanos));
             transfer.linkTimeout.linkOpened(peer);
-            upstreams.reached(transfer, peer, nowNanos);
+            upstreams.reached(transfer, peer, dialled, nowNanos);
         }
         return update(nowNanos);
     }
@@ -154,10 +159,14 @@ public final class TransferCoordinator {
             transfer.redial(peer)
                     .ifPresent(
                             redial -> redial.closed(nowNanos, Backoff.of(settings.redialMin(), settings.redialMax())));
-            transfer.linkTimeout.linkClosed(peer);
+            if (closing != Closing.UNREACHABLE) {
+                transfer.linkTimeout.linkClosed(peer);
+                transfer.openLinks.computeIfPresent(peer, (node, count) -> count > 1 ? count - 1 : null);
+            }
             switch (closing) {
                 case ORDERLY -> {}
                 case LOST -> upstreams.lost(transfer, peer, nowNanos);
+                case UNREACHABLE -> upstreams.unreachable(transfer, peer, nowNanos);
                 case PEER_AT_FAULT -> upstreams.avoid(transfer, peer, nowNanos);
             }
         }
@@ -195,7 +204,11 @@ public final class TransferCoordinator {
 
     /** See {@link TransferEffect.ParallelLinksWanted}. */
     public List<CoordinatorEffect> parallelLinksWanted(long nowNanos, TransferId id, NodeId peer) {
-        Optional<String> address = peer(id, peer).map(Routing.Peer::dataAddress);
+        TransferRecord transfer = transfers.get(id);
+        Optional<String> address = Optional.ofNullable(transfer == null ? null : transfer.routing)
+                .filter(routing -> !routing.isDialledBy(peer))
+                .flatMap(routing -> routing.peer(peer))
+                .map(Routing.Peer::dataAddress);
         for (int i = 1; address.isPresent() && i < ParallelLinks.COUNT; i++) {
             effects.add(new CoordinatorEffect.OpenBulkLink(id, peer, address));
         }
@@ -552,6 +565,11 @@ public final class TransferCoordinator {
         return Optional.ofNullable(transfers.get(id))
                 .map(transfer -> transfer.routing)
                 .flatMap(routing -> routing.peer(member));
+    }
+
+    /** The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32. */
+    public List<NodeId> unreachablePeers(long nowNanos) {
+        return dialReports.unreachablePeers(nowNanos);
     }
 
     /** Whether a file is on its way through this node: it lacks some of it, or is its source and does not know what became of it at all. */

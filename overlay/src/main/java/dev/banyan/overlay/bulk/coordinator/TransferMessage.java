@@ -372,7 +372,7 @@ public sealed interface TransferMessage {
         }
     }
 
-    /** A member could not dial a planned peer in another site, or has reached it after all: goes up to the root. Earlier releases drop it. */
+    /** A member could not dial a peer that a plan named, or has reached it after all: goes up to the root. Earlier releases drop it. */
     record Reachability(NodeId member, NodeId peer, boolean reachable) implements TransferMessage {
         @Override
         public void accept(Visitor visitor) {

@@ -40,8 +40,8 @@ final class TransferRecord {
     /** Tree neighbours that take part too. */
     private final TreeMap<NodeId, Partner> partners = new TreeMap<>();
     /**
-     * Where the parents of this node's stripes, and their backups, accept links; only those that this node is to dial. At a
-     * source that cannot be dialled: its children.
+     * Where the parents of this node's stripes, and their backups, accept links; only those that this node is to dial. Also the
+     * children that cannot dial this node.
      */
     final TreeMap<NodeId, String> plannedParents = new TreeMap<>();
     /** Who is to push each stripe to this node as things are: the parents of the plan, or backups. */
@@ -56,6 +56,12 @@ final class TransferRecord {
     final TreeSet<NodeId> lostUpstreams = new TreeSet<>();
     /** Members of the plan to which a bulk link has been open. */
     final TreeSet<NodeId> reachedPeers = new TreeSet<>();
+    /** The open bulk links, by peer. */
+    final TreeMap<NodeId, Integer> openLinks = new TreeMap<>();
+
+    /** The consecutive failed dials, by planned peer. */
+    final TreeMap<NodeId, Integer> failedDials = new TreeMap<>();
+
     /** Those that sent what was wrong: of a plan nothing is taken from them, and a tree neighbour among them is asked last. */
     final TreeSet<NodeId> avoidedUpstreams = new TreeSet<>();
     /** How it stands with the links to those that this node dials, partners and planned parents alike. */
@@ -444,17 +450,23 @@ final class TransferRecord {
         }
     }
 
-    /** A node that has the whole file dials only a parent that may lack some of it, or the children of the source. */
+    /** A node that has the whole file dials only a parent that may lack some of it, or children that cannot dial it. */
     private boolean dials(NodeId peer) {
         if (!takesPart) {
             return false;
         }
         Partner partner = partners.get(peer);
         if (partner == null || !isLinkedAsNeighbour(peer)) {
-            return plannedParents.containsKey(peer) && (isSource || !results.hasFile() || isAlsoChild(peer));
+            return plannedParents.containsKey(peer)
+                    && (isSource || !results.hasFile() || isAlsoChild(peer) || isDialledChild(peer));
         }
         boolean nothingToCarry = inlinePeers.contains(peer) || (partner.complete && results.hasFile());
         return partner.role == LinkRole.PARENT && !nothingToCarry;
+    }
+
+    /** Whether the plan has this node dial that child. */
+    boolean isDialledChild(NodeId peer) {
+        return routing != null && routing.dialledChildren().contains(peer);
     }
 
     /** Two members that are each other's parents share one link, and only one of them dials it. */

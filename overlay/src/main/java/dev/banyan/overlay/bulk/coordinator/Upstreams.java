@@ -12,17 +12,17 @@ import java.util.function.Consumer;
 final class Upstreams {
     private final Neighbourhood neighbourhood;
     private final Lifecycle lifecycle;
-    private final AccessReports access;
+    private final DialReports reports;
     private final Consumer<CoordinatorEffect> effects;
 
     Upstreams(
             Neighbourhood neighbourhood,
             Lifecycle lifecycle,
-            AccessReports access,
+            DialReports reports,
             Consumer<CoordinatorEffect> effects) {
         this.neighbourhood = neighbourhood;
         this.lifecycle = lifecycle;
-        this.access = access;
+        this.reports = reports;
         this.effects = effects;
     }
 
@@ -35,6 +35,7 @@ final class Upstreams {
         transfer.routing = routing;
         transfer.lostUpstreams.removeIf(lost -> routing.peer(lost).isEmpty());
         transfer.reachedPeers.removeIf(reached -> routing.peer(reached).isEmpty());
+        transfer.failedDials.keySet().removeIf(failed -> routing.peer(failed).isEmpty());
         if (!transfer.takesPart && !transfer.released) {
             if (selected && transfer.header.recipients().isSelection()) {
                 lifecycle.select(transfer);
@@ -48,10 +49,15 @@ final class Upstreams {
         }
     }
 
-    /** A bulk link has opened, so a lost peer may be back. */
-    void reached(TransferRecord transfer, NodeId peer, long nowNanos) {
-        if (transfer.lostUpstreams.contains(peer)) {
-            reportFirstDial(transfer, peer, true);
+    /**
+     * A bulk link has opened, so a lost peer may be back.
+     *
+     * @param dialled whether this node was dialling the peer
+     */
+    void reached(TransferRecord transfer, NodeId peer, boolean dialled, long nowNanos) {
+        transfer.openLinks.merge(peer, 1, Integer::sum);
+        if (dialled) {
+            reports.succeeded(transfer, peer);
         }
         if (transfer.routing == null || transfer.routing.peer(peer).isPresent()) {
             transfer.reachedPeers.add(peer);
@@ -67,16 +73,20 @@ final class Upstreams {
                 ? transfer.plannedParents.containsKey(peer)
                 : transfer.upstreams.contains(Optional.of(peer));
         if (planned && transfer.lostUpstreams.add(peer)) {
-            reportFirstDial(transfer, peer, false);
             aimAnew(transfer, nowNanos);
         }
     }
 
-    /** Tells the root about a peer in another site to which the transfer has had no link yet, so that it can plan around it. */
-    private void reportFirstDial(TransferRecord transfer, NodeId peer, boolean reachable) {
-        Routing routing = transfer.routing;
-        if (routing != null && !transfer.reachedPeers.contains(peer) && isInOtherSite(routing, peer)) {
-            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, reachable));
+    /** A dial has failed. The peer is not lost if it has meanwhile dialled this node. */
+    void unreachable(TransferRecord transfer, NodeId peer, long nowNanos) {
+        boolean isOnlyForPulls =
+                transfer.pullPeers.stream().anyMatch(other -> other.node().equals(peer))
+                        && !transfer.upstreams.contains(Optional.of(peer));
+        if (transfer.plannedParents.containsKey(peer) && !isOnlyForPulls) {
+            reports.failed(transfer, peer, nowNanos);
+        }
+        if (!transfer.openLinks.containsKey(peer)) {
+            lost(transfer, peer, nowNanos);
         }
     }
 
@@ -153,6 +163,7 @@ final class Upstreams {
         } else if (!neighbourhood.self.isDialable()) {
             routing.childrenToDial(transfer.lostUpstreams).forEach(child -> dial(transfer, routing, child));
         }
+        routing.dialledChildren().forEach(child -> dial(transfer, routing, child));
         for (NodeId peer : before) {
             if (transfer.forget(peer)) {
                 effects.accept(new CoordinatorEffect.CloseBulkLinks(transfer.header.id(), peer));
@@ -174,7 +185,7 @@ final class Upstreams {
             boolean dials = routing.isChild(parent)
                     ? neighbourhood.self.compareTo(parent) < 0
                     : !transfer.avoidedUpstreams.contains(parent);
-            if (dials) {
+            if (dials && !routing.isDialledBy(parent)) {
                 dial(transfer, routing, parent);
             }
         }

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param candidates for each stripe the parent, followed by its backups
  * @param children those of its children that matter to it: the ones that are also candidates or in other sites, and all at a source that only dials out
  * @param pullPeers present only in a route that the member has asked for
+ * @param reversals the links that the parent dials instead of the child
  */
 public record Route(
         NodeId node,
@@ -25,8 +26,19 @@ public record Route(
         boolean recipient,
         List<List<Peer>> candidates,
         List<Peer> children,
-        Optional<List<Peer>> pullPeers)
+        Optional<List<Peer>> pullPeers,
+        Reversals reversals)
         implements Routing {
+    /**
+     * The links of a member that their parent end dials.
+     *
+     * @param children those that the member dials
+     * @param parents those that dial the member
+     */
+    public record Reversals(List<Peer> children, List<Peer> parents) {
+        public static final Reversals NONE = new Reversals(List.of(), List.of());
+    }
+
     /** A member that has lost them all asks the root for another route. */
     public static final int CANDIDATES_MAX = 3;
 
@@ -76,7 +88,24 @@ public record Route(
                 children.add(new Peer(child.node(), child.dataAddress(), child.site()));
             }
         }
-        return new Route(node, seat.isPresent(), recipient, candidates, children, Optional.empty());
+        return new Route(
+                node, seat.isPresent(), recipient, candidates, children, Optional.empty(), reversals(whole, named));
+    }
+
+    private static Reversals reversals(Routing whole, Set<NodeId> upstreams) {
+        List<Peer> children = new ArrayList<>();
+        for (NodeId child : whole.dialledChildren()) {
+            if (children.size() < CHILDREN_MAX) {
+                children.add(whole.peer(child).orElseThrow());
+            }
+        }
+        List<Peer> parents = new ArrayList<>();
+        for (NodeId parent : upstreams) {
+            if (whole.isDialledBy(parent)) {
+                parents.add(whole.peer(parent).orElseThrow());
+            }
+        }
+        return children.isEmpty() && parents.isEmpty() ? Reversals.NONE : new Reversals(children, parents);
     }
 
     /** Returns this route with its pull peers. */
@@ -87,7 +116,8 @@ public record Route(
                 recipient,
                 candidates,
                 children,
-                Optional.of(plan.pullPeers().of(node, site, header)));
+                Optional.of(plan.pullPeers().of(node, site, header)),
+                reversals);
     }
 
     @Override
@@ -117,12 +147,23 @@ public record Route(
     }
 
     @Override
+    public List<NodeId> dialledChildren() {
+        return reversals.children().stream().map(Peer::node).toList();
+    }
+
+    @Override
+    public boolean isDialledBy(NodeId peer) {
+        return reversals.parents().stream().anyMatch(parent -> parent.node().equals(peer));
+    }
+
+    @Override
     public Optional<Peer> peer(NodeId other) {
         return peers().filter(peer -> peer.node().equals(other)).findFirst();
     }
 
     /** All members that the route names, some repeatedly. */
     public Stream<Peer> peers() {
-        return Stream.concat(candidates.stream().flatMap(List::stream), children.stream());
+        return Stream.concat(candidates.stream(), Stream.of(children, reversals.children()))
+                .flatMap(List::stream);
     }
 }

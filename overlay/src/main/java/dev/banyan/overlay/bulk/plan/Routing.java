@@ -29,6 +29,12 @@ public interface Routing {
     /** The members that a source which only dials out must dial. */
     List<NodeId> childrenToDial(Set<NodeId> lost);
 
+    /** The children that this member dials, because they cannot dial it. */
+    List<NodeId> dialledChildren();
+
+    /** Whether the peer is a parent that dials this member. */
+    boolean isDialledBy(NodeId peer);
+
     /** The further members to dial while this member pulls; empty if it must ask the root for them. */
     Optional<List<Peer>> pullPeers(TransferHeader header);
 
@@ -60,6 +66,20 @@ public interface Routing {
                 return plan.childrenOf(self, lost).stream()
                         .map(StripePlan.Seat::node)
                         .toList();
+            }
+
+            @Override
+            public List<NodeId> dialledChildren() {
+                return seat.flatMap(own -> plan.seats().get(own).dialledChildren()).orElse(List.of()).stream()
+                        .map(child -> plan.seats().get(child).node())
+                        .toList();
+            }
+
+            @Override
+            public boolean isDialledBy(NodeId peer) {
+                return seat.flatMap(own -> plan.seatOf(peer)
+                                .filter(other -> plan.seats().get(other).dials(own)))
+                        .isPresent();
             }
 
             @Override

@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Plans a transfer site by site, so that each stripe enters each region and each site once. Regions, sites and the blocks of a large site are nested
  * units. {@link StripeTrees} connect the parts of each unit, and the members of each block. Takes time in proportion to the members.
+ *
+ * <p>A <em>branch</em> is a site, other than the source's, whose relays are all behind NAT. It is planned apart from the other sites. All stripes enter
+ * it through one member, its <em>gateway</em>, whose parent is left to the {@link Detours}.
  */
 final class SitePlanner {
     /** Members that are near each other in the group's tree form blocks of this size, which keeps most links short in a large site. */
@@ -41,6 +44,10 @@ final class SitePlanner {
 
         /** Set on the unit that holds the blocks of a site which cannot reach all others. */
         boolean spoke;
+
+        /** Set on the unit of a branch. */
+        @Nullable
+        NodeId gateway;
 
         Unit(String path) {
             this.path = path;
@@ -132,6 +139,7 @@ final class SitePlanner {
     private final NodeId source;
     private final int stripes;
     private final Unit all;
+    private final Map<Site, Unit> branches = new TreeMap<>();
 
     /** Members keep their blocks from plan to plan. */
     private final Map<NodeId, Integer> blocks = new LinkedHashMap<>();
@@ -150,13 +158,24 @@ final class SitePlanner {
      */
     List<Seat> seats(SortedMap<NodeId, RosterMember> roster, Set<NodeId> weak, Set<Site> spokes) {
         all.clear();
+        branches.values().forEach(Unit::clear);
         blocks.keySet().retainAll(roster.keySet());
-        bySite(roster).forEach((site, members) -> addSite(site, members, weak, spokes.contains(site)));
+        bySite(roster).forEach((site, members) -> {
+            if (isBranch(members)) {
+                addBranch(branches.computeIfAbsent(site, absent -> new Unit("")), members, weak);
+            } else {
+                addSite(site, members, weak, spokes.contains(site));
+            }
+        });
         all.prune();
-        all.plan(noExports());
+        branches.values().removeIf(Unit::prune);
         Map<NodeId, List<@Nullable NodeId>> parents = new LinkedHashMap<>();
-        for (int stripe = 0; stripe < stripes; stripe++) {
-            all.collect(stripe, null, parents);
+        for (Unit unit :
+                Stream.concat(Stream.of(all), branches.values().stream()).toList()) {
+            unit.plan(noExports());
+            for (int stripe = 0; stripe < stripes; stripe++) {
+                unit.collect(stripe, null, parents);
+            }
         }
         Map<NodeId, Integer> places = new LinkedHashMap<>();
         parents.keySet().forEach(node -> places.put(node, places.size()));
@@ -183,12 +202,25 @@ final class SitePlanner {
                 : member.member().slots() > 0;
     }
 
-    /** The members of a site in which nobody can send are planned with the nearest site in which somebody can. */
+    private boolean isBranch(List<RosterMember> members) {
+        return members.stream()
+                .allMatch(member ->
+                        !member.id().equals(source) && (member.member().isBehindNat() || !canSend(member)));
+    }
+
+    /** The members of a site in which nobody can send are planned with the nearest site that they can reach and in which somebody can. */
     private SortedMap<Site, List<RosterMember>> bySite(SortedMap<NodeId, RosterMember> roster) {
         Site home = Objects.requireNonNull(roster.get(source)).site();
         SortedSet<Site> able = new TreeSet<>();
-        roster.values().stream().filter(this::canSend).forEach(member -> able.add(member.site()));
         Map<Site, Site> hosts = new LinkedHashMap<>();
+        for (RosterMember member : roster.values()) {
+            if (canSend(member)) {
+                hosts.put(member.site(), member.site());
+                if (!member.member().isBehindNat()) {
+                    able.add(member.site());
+                }
+            }
+        }
         SortedMap<Site, List<RosterMember>> sites = new TreeMap<>();
         for (RosterMember member : RosterOrder.depthFirst(roster)) {
             Site host = member.id().equals(source)
@@ -212,12 +244,27 @@ final class SitePlanner {
         // No level is empty, so this keeps the blocks of "eu" together, and apart from the sites below it.
         Unit own = unit.part("");
         own.spoke = spoke;
+        addBlocks(own, members, weak);
+    }
+
+    /** The gateway is a member that has the content, or else the previous one, or else the relay that is nearest to the root. */
+    private void addBranch(Unit branch, List<RosterMember> members, Set<NodeId> weak) {
+        branch.gateway = members.stream()
+                .filter(this::canSend)
+                .min(Comparator.comparing((RosterMember member) -> !member.holdsContent())
+                        .thenComparing(member -> !member.id().equals(branch.gateway)))
+                .map(RosterMember::id)
+                .orElse(null);
+        addBlocks(branch, members, weak);
+    }
+
+    private void addBlocks(Unit own, List<RosterMember> members, Set<NodeId> weak) {
         assignBlocks(members);
         Map<Integer, Unit> units = new TreeMap<>();
         for (RosterMember member : members) {
             units.computeIfAbsent(blocks.get(member.id()), block -> own.part(String.valueOf(block)))
                     .members
-                    .put(member.id(), roleOf(member, weak));
+                    .put(member.id(), member.id().equals(own.gateway) ? Role.HOLDER : roleOf(member, weak));
         }
     }
 

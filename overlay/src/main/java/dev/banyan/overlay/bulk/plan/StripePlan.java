@@ -81,13 +81,29 @@ public final class StripePlan {
      * @param dataAddress {@code host:port} where its links are accepted
      * @param parents for each stripe the place of its parent among the seats; {@link #NO_PARENT} at the source
      * @param site absent if the plan knows no sites, or a version without sites has relayed it
+     * @param dialledChildren the places of the children that this member dials, because they cannot dial it; absent if there are none
      */
-    public record Seat(NodeId node, String dataAddress, List<Integer> parents, Optional<Site> site) {
+    public record Seat(
+            NodeId node,
+            String dataAddress,
+            List<Integer> parents,
+            Optional<Site> site,
+            Optional<List<Integer>> dialledChildren) {
         private static final int ADDRESS_CHARS_MAX = 255;
 
         /** The member's site; {@link Site#NONE} if it is unknown. */
         Site siteOrNone() {
             return site.orElse(Site.NONE);
+        }
+
+        /** Whether this member dials the child at that place. */
+        boolean dials(int child) {
+            return dialledChildren.isPresent() && dialledChildren.get().contains(child);
+        }
+
+        /** A member whose children all dial it. */
+        public Seat(NodeId node, String dataAddress, List<Integer> parents, Optional<Site> site) {
+            this(node, dataAddress, parents, site, Optional.empty());
         }
 
         /** In a plan without sites. */

@@ -30,7 +30,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Who is near whom it takes from the group's tree, whose builder has looked for near parents: the delay between two members is
  * the number of links between them there. Plans anew when so many edges are lost or wanted that repairs have spoilt the shape.
  *
- * <p>A transfer to several sites, or to very many members, is left to the {@link SitePlanner}.
+ * <p>A transfer to several sites, or to very many members, is left to the {@link SitePlanner}. {@link Detours} replace the edges
+ * between members that cannot connect.
  */
 public final class StripePlanner {
     /** Part of all edges. */
@@ -74,7 +75,10 @@ public final class StripePlanner {
     /** Set while the transfer is planned by sites or in blocks. */
     private @Nullable SitePlanner sitePlanner;
 
+    /** The last plan before its detours, and with them. */
     private @Nullable StripePlan latest;
+
+    private @Nullable StripePlan published;
 
     private boolean isForest;
     /** Whether it is due for nothing but what members tell that they can receive and send. */
@@ -82,10 +86,10 @@ public final class StripePlanner {
 
     private int plansForRates;
 
-    private Set<Site> spokes = new TreeSet<>();
+    private PairReachability reachability = new PairReachability(new TreeMap<>(), List.of());
 
     /** The spokes of the latest plan by sites. */
-    private Set<Site> plannedSpokes = spokes;
+    private Set<Site> plannedSpokes = new TreeSet<>();
 
     public StripePlanner(TransferHeader header) {
         this.header = header;
@@ -117,9 +121,9 @@ public final class StripePlanner {
         return Math.max(1, (receivers - 1 + interiors - 1) / interiors);
     }
 
-    /** Sets the sites that cannot reach all others. They relay to no other site. */
-    public void spokes(Set<Site> sites) {
-        spokes = new TreeSet<>(sites);
+    /** Sets which members can connect to which. Initially, all can connect to every member that accepts connections. */
+    public void reachability(PairReachability known) {
+        reachability = known;
     }
 
     /**
@@ -144,10 +148,25 @@ public final class StripePlanner {
         boolean spoilt = isSpoilt(planned, roster)
                 || isCutOff(planned, roster)
                 || missesSite(planned, roster)
-                || (sitePlanner != null && !plannedSpokes.containsAll(spokes))
+                || (sitePlanner != null && !plannedSpokes.containsAll(reachability.spokes()))
+                || needsDetours(roster)
                 || hasLostCrossing(planned, roster);
         onlyForRates = !spoilt;
         return spoilt || weakMembers.areOthers(outbound.others(roster));
+    }
+
+    /** Backups and the upstreams of newcomers ignore reachability, so a plan that it restricts is replaced as soon as they would be needed. */
+    private boolean needsDetours(SortedMap<NodeId, RosterMember> roster) {
+        StripePlan plan = published;
+        return plan != null
+                && (roster.keySet().stream()
+                                .anyMatch(node -> reachability.hasFailed(node)
+                                        && plan.seatOf(node).isEmpty())
+                        || (isRestricted(plan.seats()) && Detours.areNeeded(plan, header.source(), reachability)));
+    }
+
+    private boolean isRestricted(List<StripePlan.Seat> seats) {
+        return seats.stream().anyMatch(seat -> reachability.restricts(seat.node()));
     }
 
     /**
@@ -214,7 +233,10 @@ public final class StripePlanner {
                 new StripePlan(version, isBySites(roster) ? bySites(roster, weak) : inOneSite(roster, others, weak));
         plansForRates += latest != null && onlyForRates ? 1 : 0;
         latest = plan;
-        return Optional.of(plan);
+        published = isRestricted(plan.seats())
+                ? new StripePlan(version, new Detours(plan.seats(), header.source(), reachability, published).seats())
+                : plan;
+        return Optional.of(published);
     }
 
     /** Once planned by sites, a transfer stays so: another shape would take everybody's upstreams away. */
@@ -234,8 +256,8 @@ public final class StripePlanner {
             int count = Math.min(Math.max(SITE_STRIPES_MIN, header.stripes()), Math.max(1, header.chunkCount()));
             sitePlanner = new SitePlanner(header.source(), count);
         }
-        plannedSpokes = spokes;
-        return sitePlanner.seats(roster, weak, spokes);
+        plannedSpokes = reachability.spokes();
+        return sitePlanner.seats(roster, weak, plannedSpokes);
     }
 
     private List<StripePlan.Seat> inOneSite(

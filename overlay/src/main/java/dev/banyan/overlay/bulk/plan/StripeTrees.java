@@ -26,7 +26,7 @@ final class StripeTrees<T> {
     enum Role {
         /** It has all stripes, and sends each once unless nobody else can. */
         SOURCE,
-        /** A relay that has the content already. */
+        /** A relay through which all stripes enter, because it has the content already or is the gateway of a branch. */
         HOLDER,
         RELAY,
         /** It relays only if there is no relay. */

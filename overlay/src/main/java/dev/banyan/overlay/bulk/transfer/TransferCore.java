@@ -225,37 +225,22 @@ public final class TransferCore {
     /** As {@link #linkOpened(long, int, NodeId, LinkRole)}. A {@code remote} peer is in another site, and is used only as planned or as a last resort. */
     public List<TransferEffect> linkOpened(long nowNanos, int link, NodeId peer, LinkRole role, boolean remote) {
         state.nowNanos = nowNanos;
+        BulkPeer opened = new BulkPeer(link, peer, role);
+        opened.remote = remote;
+        opened.toSource = peer.equals(state.header.source());
         if (state.over) {
             state.emit(new TransferEffect.CloseLink(
                     link, TransferEffect.CloseCause.TRANSFER_OVER, "the transfer has ended on this node"));
-        } else if (linksLike(peer) >= linkLimit()) {
+        } else if (!LinkLimits.admit(state, opened)) {
             state.emit(new TransferEffect.CloseLink(
                     link,
                     TransferEffect.CloseCause.TOO_MANY_LINKS,
-                    "this node has reached its limit of " + linkLimit()
+                    "this node has reached its limit of " + LinkLimits.limitFor(state, opened)
                             + " links for the transfer (banyan.bulk.link-limit)"));
         } else {
-            BulkPeer opened = new BulkPeer(link, peer, role);
-            opened.remote = remote;
-            opened.toSource = peer.equals(state.header.source());
             open(opened);
         }
         return update();
-    }
-
-    private int linkLimit() {
-        return state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCount() : 0);
-    }
-
-    /** Recipients that only dial out have a limit of their own, so that they cannot take the place of the links that bring the data. */
-    private long linksLike(NodeId peer) {
-        return state.links.values().stream()
-                .filter(link -> isOutboundRecipient(link.peer) == isOutboundRecipient(peer))
-                .count();
-    }
-
-    private boolean isOutboundRecipient(NodeId peer) {
-        return !peer.isDialable() && !peer.equals(state.header.source());
     }
 
     private void open(BulkPeer link) {

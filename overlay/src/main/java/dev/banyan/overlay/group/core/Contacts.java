@@ -2,6 +2,7 @@ package dev.banyan.overlay.group.core;
 
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.tree.attach.Attachment;
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.LinkedHashSet;
@@ -109,6 +110,12 @@ final class Contacts {
         }
     }
 
+    void selfChanged(Member now, long nowNanos) {
+        if (table.selfChanged(now)) {
+            updateSoon(nowNanos);
+        }
+    }
+
     void rootChanged(boolean isRoot, long nowNanos) {
         root = isRoot;
         updateSoon(nowNanos);
@@ -164,21 +171,22 @@ final class Contacts {
     private List<NodeId> select() {
         ContactSample sample = new ContactSample(self);
         table.candidates().forEach(sample::offer);
-        if (!root && attachment.isAttached() && !sample.held().isEmpty()) {
+        List<NodeId> local = table.localContacts();
+        if (!root && attachment.isAttached() && !(sample.held().isEmpty() && local.isEmpty())) {
             introductions.clear();
         }
         // The root notices a failure long before the cluster does, and edge nodes follow the root.
         clusterList().stream().filter(member -> !table.hasDeparted(member)).forEach(sample::offer);
-        if (root || introductions.isEmpty()) {
-            return sample.contacts();
+        TreeSet<NodeId> all = new TreeSet<>(ContactSample.BY_AGE);
+        all.addAll(sample.contacts());
+        all.addAll(local);
+        if (!root && !introductions.isEmpty()) {
+            // A sample of their own, so that a table of dead members cannot displace them.
+            ContactSample introduced = new ContactSample(self);
+            introductions.latestFirst().forEach(introduced::offer);
+            all.addAll(introduced.contacts());
         }
-        // A sample of their own, so that a table of dead members cannot displace them.
-        ContactSample introduced = new ContactSample(self);
-        introductions.latestFirst().forEach(introduced::offer);
-        TreeSet<NodeId> both = new TreeSet<>(ContactSample.BY_AGE);
-        both.addAll(sample.contacts());
-        both.addAll(introduced.contacts());
-        return List.copyOf(both);
+        return List.copyOf(all);
     }
 
     private void appendOutsiders(Set<NodeId> contacts, long nowNanos) {

@@ -88,7 +88,7 @@ public final class GroupCore {
             GroupActions group, TransferActions transfers, StateActions state, Supplier<StreamHost> streams) {}
 
     private final NodeId self;
-    private final Member member;
+
     private final Settings settings;
     private final Attachment attachment;
     private final TransferCoordinator directory;
@@ -118,7 +118,7 @@ public final class GroupCore {
     private boolean handling;
     private boolean root;
     private boolean movesHeld;
-    private long publishedBytes;
+    private long flowBytes;
     private long upLimitBitsPerSecond;
 
     /**
@@ -129,7 +129,7 @@ public final class GroupCore {
      */
     public GroupCore(Member self, Attachment attachment, Settings settings, Host host) {
         this.self = self.id();
-        this.member = self;
+
         this.settings = settings;
         this.attachment = attachment;
         this.directory = new TransferCoordinator(self, settings.directory(), view);
@@ -137,7 +137,7 @@ public final class GroupCore {
         this.stateActions = host.state();
         this.streamHost = host.streams();
         this.ownEntry = new OwnEntry(self, settings.buildVersion());
-        this.memberTable = new MemberTable(this.self);
+        this.memberTable = new MemberTable(self);
         this.contacts = new Contacts(this.self, attachment, memberTable);
         this.departure = new Departure(this, actions, settings.leaveTimeout().toNanos());
         this.pacing = new Pacing(actions);
@@ -157,6 +157,11 @@ public final class GroupCore {
         return directory.outcome(id);
     }
 
+    /** The members to which this node could not open a bulk link within the last hour, oldest failure first; at most 32. */
+    public List<NodeId> unreachablePeers(long now) {
+        return directory.unreachablePeers(now);
+    }
+
     /** A number for a fetch of content from outside the group that is higher than all that this node knows. */
     public long nextGrant(String key) {
         return directory.nextGrant(key);
@@ -168,7 +173,7 @@ public final class GroupCore {
                 ? TransferCore.source(start.header(), settings.transfer())
                 : TransferCore.recovering(
                         start.header(), settings.transfer(), start.learntFrom(), recipientCount(start.header()));
-        return core.on(member).withCrossSiteLimit(directory.crossSiteLimitBitsPerSecond());
+        return core.on(attachment.self()).withCrossSiteLimit(directory.crossSiteLimitBitsPerSecond());
     }
 
     /** An estimate. A new edge node knows only itself until the member table arrives. */
@@ -297,6 +302,16 @@ public final class GroupCore {
         begin(now);
         contacts.introduced(members, now);
         updateContacts();
+        finish();
+    }
+
+    /** A seed has tested whether it can connect to this node; see {@link Input.NatTested}. */
+    public void natTested(long now, String publicAddress) {
+        begin(now);
+        Input tested = new Input.NatTested(publicAddress);
+        actions.tellBuilder(tested);
+        tellTree(tested);
+        selfChanged();
         finish();
     }
 
@@ -469,7 +484,7 @@ public final class GroupCore {
     /** Writes this node's value in a table; see {@link StateCore#put}. */
     public Optional<String> put(long now, String table, long writtenMillis, Optional<Value> value) {
         begin(now);
-        pacing.dataSent(now);
+        pacing.dataFlows(now);
         Optional<String> refusal = values().put(now, table, writtenMillis, value);
         if (table.equals(SiteSettings.TABLE)) {
             tellTree(new Input.SiteLabelled(value.map(settings.siteLabel()::of).orElse(Site.NONE)));
@@ -481,7 +496,7 @@ public final class GroupCore {
     /** Asks all members; see {@link StateCore#ask}. */
     public void ask(long now, StateMessage.Asked question, Collection<String> members) {
         begin(now);
-        pacing.dataSent(now);
+        pacing.dataFlows(now);
         values().ask(now, question, members);
         finish();
     }
@@ -636,9 +651,9 @@ public final class GroupCore {
 
     /** Live streams have moved, perhaps to where nothing is left to wait for. */
     private void streamsMoved(long now) {
-        if (streams != null && streams.core().publishedBytes() != publishedBytes) {
-            publishedBytes = streams.core().publishedBytes();
-            pacing.dataSent(now);
+        if (streams != null && streams.core().flowBytes() != flowBytes) {
+            flowBytes = streams.core().flowBytes();
+            pacing.dataFlows(now);
         }
         if (!departure.awaitsStreams()) {
             return;
@@ -682,7 +697,7 @@ public final class GroupCore {
         for (int i = 0; i < effects.size(); i++) {
             effects.get(i).accept(treeEffects);
         }
-        pacing.treeIs(attachment.isIdle());
+        pacing.treeIs(attachment.isSettled());
         rosterBatch.flush();
     }
 
@@ -704,11 +719,14 @@ public final class GroupCore {
     }
 
     private void siteChanged(Site site) {
-        Optional<Value> entry = ownEntry.siteChanged(site);
         carryOut(directory.siteChanged(nowNanos, site));
-        if (entry.isPresent()) {
-            values().put(nowNanos, MemberEntry.TABLE, self.incarnation(), entry);
-        }
+        selfChanged();
+    }
+
+    private void selfChanged() {
+        contacts.selfChanged(attachment.self(), nowNanos);
+        ownEntry.update(attachment.self())
+                .ifPresent(entry -> values().put(nowNanos, MemberEntry.TABLE, self.incarnation(), Optional.of(entry)));
     }
 
     private void membersAttached(List<RosterMember> attached) {

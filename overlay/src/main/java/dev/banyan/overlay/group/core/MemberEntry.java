@@ -3,6 +3,7 @@ package dev.banyan.overlay.group.core;
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateCore;
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import java.net.URLDecoder;
@@ -18,8 +19,10 @@ import java.util.Optional;
  * @param version the newest protocol version that it supports
  * @param site a hyphen or absent if it is {@link Site#NONE}; otherwise URL-encoded, after a letter that says whether it is inferred
  * @param buildVersion the version of Banyan that it runs; absent from the values that 0.1.0 writes
+ * @param connectivity absent if it is {@link Connectivity#DIRECT}; otherwise the public address or a hyphen, and then {@code metered} or a hyphen
  */
-public record MemberEntry(NodeId id, String linkAddress, int version, Site site, String buildVersion) {
+public record MemberEntry(
+        NodeId id, String linkAddress, int version, Site site, String buildVersion, Connectivity connectivity) {
     /** The name of the reserved state table. */
     public static final String TABLE = StateCore.MEMBER_TABLE;
 
@@ -28,21 +31,30 @@ public record MemberEntry(NodeId id, String linkAddress, int version, Site site,
     private static final int BUILD_VERSION_LENGTH_MAX = 64;
     private static final String LABELLED = "L";
     private static final String INFERRED = "I";
-    private static final String NO_SITE = "-";
+    private static final String NONE = "-";
+    private static final String METERED = "metered";
     private static final String UNSTATED_BUILD_VERSION = "0.1.0";
 
-    /** Returns this entry with another site. */
-    MemberEntry in(Site other) {
-        return new MemberEntry(id, linkAddress, version, other, buildVersion);
+    /** Of a member that is neither behind NAT nor metered. */
+    public MemberEntry(NodeId id, String linkAddress, int version, Site site, String buildVersion) {
+        this(id, linkAddress, version, site, buildVersion, Connectivity.DIRECT);
+    }
+
+    MemberEntry with(Site otherSite, Connectivity otherConnectivity) {
+        return new MemberEntry(id, linkAddress, version, otherSite, buildVersion, otherConnectivity);
     }
 
     /** Returns the value to write to the table. */
     public Value encode() {
         String siteField = site.isNone()
-                ? NO_SITE
+                ? NONE
                 : (site.inferred() ? INFERRED : LABELLED) + URLEncoder.encode(site.path(), StandardCharsets.UTF_8);
         String text = id.incarnation() + " " + id.address() + " " + linkAddress + " " + version + " " + siteField + " "
                 + buildVersion;
+        if (!connectivity.equals(Connectivity.DIRECT)) {
+            text += " " + (connectivity.isBehindNat() ? connectivity.publicAddress() : NONE) + " "
+                    + (connectivity.metered() ? METERED : NONE);
+        }
         return new Value(text.getBytes(StandardCharsets.UTF_8));
     }
 
@@ -52,7 +64,7 @@ public record MemberEntry(NodeId id, String linkAddress, int version, Site site,
             return Optional.empty();
         }
         String text = new String(value.bytes(), StandardCharsets.UTF_8);
-        String[] fields = text.split(" ", FIELDS + 3);
+        String[] fields = text.split(" ", FIELDS + 5);
         if (fields.length < FIELDS || hasControlCharacter(text)) {
             return Optional.empty();
         }
@@ -63,7 +75,10 @@ public record MemberEntry(NodeId id, String linkAddress, int version, Site site,
                     fields[2],
                     Integer.parseInt(fields[3]),
                     fields.length > FIELDS ? siteOf(fields[FIELDS]) : Site.NONE,
-                    fields.length > FIELDS + 1 ? buildVersionOf(fields[FIELDS + 1]) : UNSTATED_BUILD_VERSION));
+                    fields.length > FIELDS + 1 ? buildVersionOf(fields[FIELDS + 1]) : UNSTATED_BUILD_VERSION,
+                    fields.length > FIELDS + 3
+                            ? connectivityOf(fields[FIELDS + 2], fields[FIELDS + 3])
+                            : Connectivity.DIRECT));
         } catch (IllegalArgumentException e) {
             return Optional.empty();
         }
@@ -71,7 +86,16 @@ public record MemberEntry(NodeId id, String linkAddress, int version, Site site,
 
     /** Returns the member that an entry of the table names; empty if the entry is a removal or malformed. */
     public static Optional<NodeId> idOf(Entry entry) {
-        return entry.value().flatMap(value -> decode(entry.owner(), value)).map(MemberEntry::id);
+        return of(entry).map(MemberEntry::id);
+    }
+
+    /** Decodes an entry of the table; empty if it is a removal or malformed. */
+    static Optional<MemberEntry> of(Entry entry) {
+        return entry.value().flatMap(value -> decode(entry.owner(), value));
+    }
+
+    private static Connectivity connectivityOf(String publicAddress, String metered) {
+        return new Connectivity(Connectivity.isAddress(publicAddress) ? publicAddress : "", metered.equals(METERED));
     }
 
     private static String buildVersionOf(String field) {

@@ -2,7 +2,9 @@ package dev.banyan.overlay.group.core;
 
 import dev.banyan.overlay.state.core.Entry;
 import dev.banyan.overlay.state.core.StateCore;
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -11,19 +13,34 @@ import org.jspecify.annotations.Nullable;
 /**
  * What the contact rules need of the member table, in constant memory and constant time per entry. The table is read in full only to replace a
  * contact that has departed.
+ *
+ * <p>A member behind NAT is a contact only for its own network. Such members have a sample of their own, so that a branch without its uplink
+ * can form a tree however large the group is.
  */
 final class MemberTable {
     private final NodeId self;
     private final VanishedMembers vanished;
+    private Member own;
     private ContactSample sample;
+    private ContactSample local;
     private boolean sampleHasGap;
     private boolean edgeSeen;
     private @Nullable StateCore state;
 
-    MemberTable(NodeId self) {
-        this.self = self;
+    MemberTable(Member own) {
+        this.self = own.id();
+        this.own = own;
         this.vanished = new VanishedMembers(self);
         this.sample = new ContactSample(self);
+        this.local = new ContactSample(self);
+    }
+
+    /** Takes a change of this node's site or connectivity, and returns whether that may change the sample. */
+    boolean selfChanged(Member now) {
+        boolean matters = now.isBehindNat() || own.isBehindNat();
+        own = now;
+        sampleHasGap |= matters;
+        return matters;
     }
 
     /** The table is empty until this is called. */
@@ -33,18 +50,33 @@ final class MemberTable {
 
     /** Takes a changed entry of another member, and returns whether the sample has changed. */
     boolean changed(Entry entry, boolean alive, long nowNanos) {
-        NodeId member = MemberEntry.idOf(entry).orElse(null);
+        MemberEntry value = MemberEntry.of(entry).orElse(null);
+        NodeId member = value == null ? null : value.id();
         edgeSeen |= member != null && member.isEdge();
         if (member != null && !alive) {
             vanished.add(member, nowNanos);
         } else {
             vanished.remove(entry.owner());
         }
-        if (member == null || !alive) {
+        ContactSample fitting = value != null && alive ? sampleFor(value) : null;
+        if (member == null || fitting == null) {
             return drop(entry.owner());
         }
-        boolean replaced = !member.equals(sample.get(entry.owner())) && drop(entry.owner());
-        return sample.offer(member) || replaced;
+        boolean replaced = !member.equals(fitting.get(entry.owner())) && drop(entry.owner());
+        return fitting.offer(member) || replaced;
+    }
+
+    /** Null for a member behind NAT in another network. */
+    private @Nullable ContactSample sampleFor(MemberEntry member) {
+        if (!member.connectivity().isBehindNat()) {
+            return sample;
+        }
+        Site site = own.siteOrNone();
+        boolean isLocal = member.connectivity()
+                        .publicAddress()
+                        .equals(own.connectivityOrDirect().publicAddress())
+                || (!site.isNone() && site.sharesNetworkWith(member.site()));
+        return isLocal ? local : null;
     }
 
     /** Takes a forgotten entry of another member, and returns whether the sample has changed. */
@@ -53,9 +85,10 @@ final class MemberTable {
     }
 
     private boolean drop(String name) {
-        NodeId held = sample.get(name);
+        ContactSample holder = local.get(name) == null ? sample : local;
+        NodeId held = holder.get(name);
         if (held != null) {
-            sample.remove(held);
+            holder.remove(held);
             sampleHasGap = true;
         }
         return held != null;
@@ -68,12 +101,32 @@ final class MemberTable {
 
     /** The live members that can be contacts; see {@link ContactSample#held}. */
     Collection<NodeId> candidates() {
-        if (sampleHasGap) {
-            sampleHasGap = false;
-            sample = new ContactSample(self);
-            others().forEach(sample::offer);
-        }
+        fillGaps();
         return sample.held();
+    }
+
+    /** The contacts behind NAT that may be on this node's network; possibly including this node. */
+    List<NodeId> localContacts() {
+        fillGaps();
+        return local.held().isEmpty() ? List.of() : local.contacts();
+    }
+
+    private void fillGaps() {
+        if (sampleHasGap && state != null) {
+            sample = new ContactSample(self);
+            local = new ContactSample(self);
+            state.forEachMember(entry -> MemberEntry.of(entry)
+                    .filter(member -> !entry.owner().equals(self.name()))
+                    .ifPresent(this::offer));
+        }
+        sampleHasGap = false;
+    }
+
+    private void offer(MemberEntry member) {
+        ContactSample fitting = sampleFor(member);
+        if (fitting != null) {
+            fitting.offer(member.id());
+        }
     }
 
     /** All live members except this node. Reads the whole table. */

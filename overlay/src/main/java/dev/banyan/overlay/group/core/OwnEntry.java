@@ -3,11 +3,10 @@ package dev.banyan.overlay.group.core;
 import dev.banyan.overlay.state.core.Value;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
-import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.WireVersions;
 import java.util.Optional;
 
-/** This node's entry in the member table. It is written once, rewritten when the site changes, and never again after its removal. */
+/** This node's entry in the member table. It is written once, rewritten when the site or the connectivity changes, and never again after its removal. */
 final class OwnEntry {
     private enum State {
         UNWRITTEN,
@@ -25,7 +24,8 @@ final class OwnEntry {
                 id.isDialable() ? self.dataAddress() : id.displayAddress(),
                 WireVersions.OWN.newest(),
                 self.siteOrNone(),
-                buildVersion);
+                buildVersion,
+                self.connectivityOrDirect());
     }
 
     /** Returns the value to write; empty if the entry has been written or removed before. */
@@ -37,10 +37,11 @@ final class OwnEntry {
         return Optional.of(entry.encode());
     }
 
-    /** Returns the value to write; empty if the entry is not in the table. */
-    Optional<Value> siteChanged(Site site) {
-        entry = entry.in(site);
-        return state == State.LISTED ? Optional.of(entry.encode()) : Optional.empty();
+    /** Returns the value to write; empty if the entry is unchanged or not in the table. */
+    Optional<Value> update(Member self) {
+        MemberEntry before = entry;
+        entry = entry.with(self.siteOrNone(), self.connectivityOrDirect());
+        return state == State.LISTED && !entry.equals(before) ? Optional.of(entry.encode()) : Optional.empty();
     }
 
     void remove() {

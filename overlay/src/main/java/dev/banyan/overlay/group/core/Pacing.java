@@ -27,8 +27,8 @@ final class Pacing {
         this.actions = actions;
     }
 
-    /** This node has published a message, changed a value or asked a question. */
-    void dataSent(long nowNanos) {
+    /** This node has published or received a message, changed a value or asked a question. */
+    void dataFlows(long nowNanos) {
         if (nowNanos >= nextDataNanos) {
             nextDataNanos = nowNanos + DATA_GAP_NANOS;
             dueNanos = nowNanos;
@@ -57,7 +57,7 @@ final class Pacing {
             return Optional.empty();
         }
         dueNanos = TreeProtocol.NEVER;
-        return Optional.of(new Input.Activity(transferring || olderLinks > 0));
+        return Optional.of(new Input.Activity(transferring || olderLinks > 0, olderLinks == 0));
     }
 
     /** A message went from a parent to its child. Both ends of the link change their rate with the same message. */
@@ -67,7 +67,7 @@ final class Pacing {
         }
     }
 
-    /** Tells the builder if the tree has become idle or active. */
+    /** Tells the builder if the tree has settled, or is changing. */
     void treeIs(boolean nowIdle) {
         if (nowIdle != idle) {
             idle = nowIdle;

@@ -66,6 +66,9 @@ public sealed interface LinkKind {
         /** The group in the handshake of a mail link; no group can have this name. */
         public static final String NO_GROUP = "*";
 
+        /** The group in the handshake of a seed's test connection to a node that may be behind NAT. */
+        public static final String DIAL_BACK = "*dial-back";
+
         /** The peer to dial when only its address is known. Any node of the cluster may respond. */
         public static final NodeId ANY_NODE = new NodeId("*", 0, "*");
 

@@ -40,8 +40,6 @@ public final class LiveCore {
     /** An input has come since everything was put in order. */
     private boolean unsettled;
 
-    private long publishedBytes;
-
     /**
      * A node without neighbours.
      *
@@ -250,7 +248,7 @@ public final class LiveCore {
         }
         stream.have += bytes;
         state.flowBytes += bytes;
-        publishedBytes += bytes;
+
         stream.appended(last, nextEnd, retention.markStepBytes());
         state.touch(stream);
         unsettled = true;
@@ -392,9 +390,9 @@ public final class LiveCore {
                 stats());
     }
 
-    /** The bytes that this node's publishers have written so far. */
-    public long publishedBytes() {
-        return publishedBytes;
+    /** The bytes of streams that this node has published or received so far. */
+    public long flowBytes() {
+        return state.flowBytes;
     }
 
     /** The topics that it knows, by name. */

@@ -1,8 +1,10 @@
 package dev.banyan.overlay.node.control;
 
 import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.seed.core.RememberedNetwork;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import dev.banyan.tree.config.Names;
+import dev.banyan.tree.protocol.Connectivity;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -11,19 +13,23 @@ import java.util.Optional;
 
 /**
  * The format of the file {@code contacts} in a state directory: a line with the format version, a line with the edge seeds that were configured,
- * and a line {@code NAME HOST:PORT} for each contact.
+ * and a line {@code NAME HOST:PORT} for each contact. A node behind NAT adds the line {@code public address ADDRESS}, which 0.2.0 skips.
  */
 final class ContactsFile {
     private static final String FORMAT = "banyan-contacts 1";
     private static final String SEEDS = "seeds";
+    private static final String PUBLIC_ADDRESS = "public address ";
 
     private ContactsFile() {}
 
-    static String write(List<String> seeds, List<SeedAddress> contacts) {
+    static String write(List<String> seeds, RememberedNetwork network) {
         StringBuilder text = new StringBuilder(FORMAT).append('\n').append(SEEDS);
         seeds.forEach(seed -> text.append(' ').append(seed));
         text.append('\n');
-        for (SeedAddress contact : contacts) {
+        if (!network.publicAddress().isEmpty()) {
+            text.append(PUBLIC_ADDRESS).append(network.publicAddress()).append('\n');
+        }
+        for (SeedAddress contact : network.contacts()) {
             // Peers supply both parts, so only what reads back as the same contact is written.
             contact.name()
                     .map(name -> name + " " + contact.address())
@@ -39,17 +45,23 @@ final class ContactsFile {
      *
      * @throws IllegalArgumentException if the format is unknown
      */
-    static List<SeedAddress> read(List<String> lines, List<String> seeds) {
+    static RememberedNetwork read(List<String> lines, List<String> seeds) {
         if (lines.size() < 2 || !lines.get(0).equals(FORMAT)) {
             throw new IllegalArgumentException("it does not start with '" + FORMAT + "'");
         }
         List<String> former = Arrays.stream(lines.get(1).split(" ", -1)).skip(1).toList();
         if (!former.isEmpty() && !seeds.isEmpty() && Collections.disjoint(former, seeds)) {
-            return List.of();
+            return RememberedNetwork.NONE;
         }
         List<SeedAddress> contacts = new ArrayList<>();
         lines.subList(2, lines.size()).forEach(line -> contact(line).ifPresent(contacts::add));
-        return contacts;
+        String publicAddress = lines.stream()
+                .filter(line -> line.startsWith(PUBLIC_ADDRESS))
+                .map(line -> line.substring(PUBLIC_ADDRESS.length()))
+                .filter(Connectivity::isAddress)
+                .findFirst()
+                .orElse("");
+        return new RememberedNetwork(contacts, publicAddress);
     }
 
     private static Optional<SeedAddress> contact(String line) {

@@ -7,7 +7,7 @@ import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
-import dev.banyan.overlay.seed.core.SeedAddress;
+import dev.banyan.overlay.seed.core.RememberedNetwork;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -206,20 +206,20 @@ public final class StateDirectory implements AutoCloseable {
     }
 
     /** Returns the contacts that {@link #rememberContacts} has saved; none if the file is missing or unreadable. */
-    public List<SeedAddress> contacts(List<String> seeds) {
+    public RememberedNetwork contacts(List<String> seeds) {
         Path file = directory.resolve("contacts");
         try {
             return Files.exists(file) && Files.size(file) <= CONTACTS_BYTES_MAX
                     ? ContactsFile.read(Files.readAllLines(file), seeds)
-                    : List.of();
+                    : RememberedNetwork.NONE;
         } catch (IOException | IllegalArgumentException e) {
             LOG.warn("cannot read the saved contacts {}: {}; contacting only the seeds", file, e.toString());
-            return List.of();
+            return RememberedNetwork.NONE;
         }
     }
 
     /** Saves link addresses of members, for finding them after a restart. A failure is only logged. */
-    public synchronized void rememberContacts(List<String> seeds, List<SeedAddress> contacts) {
+    public synchronized void rememberContacts(List<String> seeds, RememberedNetwork contacts) {
         Path file = directory.resolve("contacts");
         try {
             // After close, the directory may belong to another node.

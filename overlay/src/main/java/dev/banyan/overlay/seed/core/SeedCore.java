@@ -4,9 +4,12 @@ import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeEvent;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
@@ -31,8 +34,14 @@ public final class SeedCore {
         /** Passes members to a group of this node; see {@code GroupCore.introduced}. */
         void introduced(String group, List<NodeId> members);
 
-        /** Saves link addresses for the node's next start. */
-        void remember(List<SeedAddress> addresses);
+        /** Opens a new connection to the link port of a node that has asked for it, and reports nothing. The node calls {@link SeedCore#dialledBack}. */
+        void dialBack(NodeId node);
+
+        /** Tells all groups of this node that {@link SeedCore#publicAddress} has changed. */
+        void natTested(String publicAddress);
+
+        /** Saves link addresses and the public address for the node's next start. */
+        void remember(RememberedNetwork network);
 
         /** Logs a message that needs no action, which follows the node's name. */
         void inform(String message);
@@ -48,9 +57,17 @@ public final class SeedCore {
      * @param seeds the configured link addresses; empty for a core node
      * @param remembered see {@link Actions#remember}
      * @param cluster empty for an edge node
+     * @param metered the value of {@code banyan.link.metered}
      */
     public record Start(
-            String linkAddress, List<String> seeds, List<SeedAddress> remembered, Optional<CoreCluster> cluster) {}
+            String linkAddress,
+            List<String> seeds,
+            RememberedNetwork remembered,
+            Optional<CoreCluster> cluster,
+            boolean metered) {}
+
+    /** The IP addresses of the two ends of the connection on which a message has arrived, as this node sees them. */
+    public record Endpoints(String localHost, String remoteHost) {}
 
     /** When an edge node asks again after a core node could not admit it. */
     private static final long NOT_ADMITTED_MILLIS = 2_000;
@@ -64,12 +81,22 @@ public final class SeedCore {
     private final RememberedContacts remembered;
     private final SeedObstacles obstacles;
     private final SeedWatch watch = new SeedWatch();
+    private final NatTest nat;
+
+    /** By group, the members that were named while the {@link NatTest} was deciding. */
+    private final Map<String, Set<NodeId>> withheld = new TreeMap<>();
+
     private final TreeMap<String, SeedSearch> searches = new TreeMap<>();
 
     /** On an edge node: the core nodes that a seed has named last. */
     private List<CoreCluster.Core> namedCores = List.of();
 
     private long sequence;
+
+    /** The latest check that the {@link NatTest} has asked for. */
+    private long natSequence = -1;
+
+    private String toldPublicAddress;
 
     /** Creates the core of a node that is in no group. */
     public SeedCore(Start start, RandomGenerator random, Actions actions) {
@@ -81,8 +108,12 @@ public final class SeedCore {
         this.cluster = start.cluster();
         this.random = random;
         this.actions = actions;
-        this.remembered = new RememberedContacts(start.remembered());
+        this.remembered = new RememberedContacts(start.remembered().contacts());
         this.obstacles = new SeedObstacles(seeds);
+        this.nat = new NatTest(
+                cluster.isEmpty() && !seeds.isEmpty() && !linkAddress.equals(NodeId.OUTBOUND), start.metered(), random);
+        nat.presume(start.remembered().publicAddress());
+        this.toldPublicAddress = nat.publicAddress();
     }
 
     /** An edge node has started. Whenever it is in no group, it checks its seeds, and counts as waiting unless one would admit it. */
@@ -109,6 +140,12 @@ public final class SeedCore {
             searches.remove(group);
         } else if (search != null) {
             search.treeChanged(nowNanos, event);
+            if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
+                nat.attached(
+                        nowNanos,
+                        changed.cause() == TreeEvent.Cause.PARENT_LOST
+                                || changed.cause() == TreeEvent.Cause.BEACON_LOST);
+            }
         }
         tick(nowNanos);
     }
@@ -130,23 +167,22 @@ public final class SeedCore {
     }
 
     /** A message has arrived from a node whose name the link has verified. */
-    public void received(long nowNanos, NodeId from, SeedMessage message) {
+    public void received(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage message) {
+
         if (message instanceof SeedMessage.Introduce request) {
-            introduce(nowNanos, from, request);
+            introduce(nowNanos, from, endpoints, request);
+        } else if (message instanceof SeedMessage.DialBack) {
+            if (from.isEdge() && from.isDialable()) {
+                actions.dialBack(from);
+            }
         } else if (message instanceof SeedMessage.Check check) {
             actions.respond(
                     from,
                     cluster.flatMap(CoreCluster::edgeObstacle)
                             .<SeedMessage>map(why -> new SeedMessage.RetryLater(check.sequence(), 0, why))
-                            .orElseGet(() -> new SeedMessage.Introduction(check.sequence(), List.of(), cores())));
+                            .orElseGet(() -> introduction(check.sequence(), List.of(), endpoints)));
         } else if (message instanceof SeedMessage.Introduction response) {
-            watch.seedOf(response.sequence()).ifPresent(obstacles::answered);
-            searches.forEach((group, search) -> search.takeRequest(response.sequence())
-                    .ifPresent(address -> {
-                        obstacles.answered(address);
-                        learn(response.cores());
-                        named(nowNanos, group, search, response.members());
-                    }));
+            answered(nowNanos, from, endpoints, response);
         } else if (message instanceof SeedMessage.RetryLater response) {
             watch.seedOf(response.sequence())
                     .ifPresent(seed -> obstacles.failed(nowNanos, seed, response.reason(), SeedFailure.DEFERRED));
@@ -164,6 +200,82 @@ public final class SeedCore {
         tick(nowNanos);
     }
 
+    private void answered(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduction response) {
+        Optional<String> watched = watch.seedOf(response.sequence());
+        watched.ifPresent(obstacles::answered);
+        if (watched.isPresent() || response.sequence() == natSequence) {
+            testNat(nowNanos, from, endpoints, response);
+        }
+        searches.forEach((group, search) -> search.takeRequest(response.sequence())
+                .ifPresent(address -> {
+                    obstacles.answered(address);
+                    learn(response.cores());
+                    // A remembered member that sees no translation may just be on this node's own network.
+                    if (!from.isEdge()
+                            || seeds.contains(address)
+                            || !response.observedHost().equals(Optional.of(endpoints.localHost()))) {
+                        testNat(nowNanos, from, endpoints, response);
+                    } else {
+                        response.publicAddress().ifPresent(nat::presume);
+                        advanceNatTest(nowNanos);
+                    }
+                    named(nowNanos, group, search, response.members());
+                }));
+    }
+
+    private void testNat(long nowNanos, NodeId seed, Endpoints endpoints, SeedMessage.Introduction response) {
+        if (nat.observed(nowNanos, seed.name(), response.observedHost(), endpoints.localHost())) {
+            actions.respond(seed, new SeedMessage.DialBack());
+        }
+    }
+
+    /** A node, whose name the link has verified, has connected in response to a {@link SeedMessage.DialBack}. */
+    public void dialledBack(long nowNanos, NodeId from) {
+        nat.dialledBack(from.name());
+        tick(nowNanos);
+    }
+
+    /** The address from which a seed saw this node connect, if the seed could not connect back; otherwise empty. */
+    public String publicAddress() {
+        return nat.publicAddress();
+    }
+
+    private void advanceNatTest(long nowNanos) {
+        if (nat.tick(nowNanos)) {
+            natSequence = ++sequence;
+            actions.ask(
+                    SeedAddress.configured(seeds.get(random.nextInt(seeds.size()))),
+                    new SeedMessage.Check(natSequence));
+        }
+        if (!publicAddress().equals(toldPublicAddress)) {
+            toldPublicAddress = publicAddress();
+            actions.inform(
+                    toldPublicAddress.isEmpty()
+                            ? "is reachable from its seeds"
+                            : "is behind NAT, with the public address " + toldPublicAddress
+                                    + "; it relays only on its local network");
+            actions.natTested(toldPublicAddress);
+            save(remembered.addresses());
+        }
+        if (!nat.isDeciding()) {
+            withheld.forEach((group, members) -> actions.introduced(group, List.copyOf(members)));
+            withheld.clear();
+        }
+    }
+
+    private void save(List<SeedAddress> contacts) {
+        actions.remember(new RememberedNetwork(contacts, publicAddress()));
+    }
+
+    private void introduced(String group, List<NodeId> members) {
+        if (nat.isDeciding()) {
+            Set<NodeId> all = withheld.computeIfAbsent(group, absent -> new LinkedHashSet<>());
+            members.stream().limit(SeedMessage.LIST_MAX - all.size()).forEach(all::add);
+        } else {
+            actions.introduced(group, members);
+        }
+    }
+
     /**
      * No link to an address could be opened.
      *
@@ -177,7 +289,7 @@ public final class SeedCore {
 
     /** When the core needs a {@link #tick} at the latest, or {@link dev.banyan.tree.protocol.TreeProtocol#NEVER}. */
     public long nextWakeNanos() {
-        long next = Math.min(remembered.nextWakeNanos(), obstacles.nextWakeNanos());
+        long next = Math.min(Math.min(remembered.nextWakeNanos(), obstacles.nextWakeNanos()), nat.nextWakeNanos());
         for (SeedSearch search : searches.values()) {
             next = Math.min(next, search.nextWakeNanos());
         }
@@ -186,12 +298,13 @@ public final class SeedCore {
 
     /** Does what is due. */
     public void tick(long nowNanos) {
+        advanceNatTest(nowNanos);
         searches.forEach((group, search) -> {
             if (search.nextWakeNanos() <= nowNanos) {
                 advance(nowNanos, group, search);
             }
         });
-        remembered.takeDue(nowNanos).ifPresent(actions::remember);
+        remembered.takeDue(nowNanos).ifPresent(this::save);
         if (searches.isEmpty() && watch.takeDue(nowNanos)) {
             for (String seed : seeds) {
                 watch.asked(++sequence, seed);
@@ -235,7 +348,7 @@ public final class SeedCore {
 
     private void advance(long nowNanos, String group, SeedSearch search) {
         if (search.takeFounding(nowNanos)) {
-            actions.introduced(group, List.of());
+            introduced(group, List.of());
         }
         boolean active = cluster.map(CoreCluster::hasEdges).orElse(true);
         List<SeedAddress> first = active ? seedsAndCores() : List.of();
@@ -261,7 +374,7 @@ public final class SeedCore {
         return learnt.filter(seed -> !seed.address().equals(linkAddress) && !seeds.contains(seed.address()));
     }
 
-    private void introduce(long nowNanos, NodeId from, SeedMessage.Introduce request) {
+    private void introduce(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage.Introduce request) {
         Optional<String> obstacle = from.isEdge() ? cluster.flatMap(CoreCluster::admitEdge) : Optional.empty();
         if (obstacle.isPresent()) {
             actions.respond(from, new SeedMessage.RetryLater(request.sequence(), NOT_ADMITTED_MILLIS, obstacle.get()));
@@ -286,10 +399,19 @@ public final class SeedCore {
         members.removeIf(member -> !member.isDialable()
                 || !SeedMessage.canName(member)
                 || member.name().equals(from.name()));
-        actions.respond(from, new SeedMessage.Introduction(request.sequence(), limited(members.stream()), cores()));
+        actions.respond(from, introduction(request.sequence(), limited(members.stream()), endpoints));
         if (from.isDialable()) {
             post(nowNanos, new NodeId(from.name(), request.incarnation(), from.address()), request);
         }
+    }
+
+    private SeedMessage introduction(long request, List<NodeId> members, Endpoints endpoints) {
+        return new SeedMessage.Introduction(
+                request,
+                members,
+                cores(),
+                Optional.of(endpoints.remoteHost()),
+                Optional.of(publicAddress()).filter(address -> !address.isEmpty()));
     }
 
     private void post(long nowNanos, NodeId sender, SeedMessage.Introduce request) {
@@ -305,7 +427,7 @@ public final class SeedCore {
     }
 
     private void named(long nowNanos, String group, SeedSearch search, List<NodeId> members) {
-        search.named(nowNanos, members).ifPresent(all -> actions.introduced(group, all));
+        search.named(nowNanos, members).ifPresent(all -> introduced(group, all));
     }
 
     private void learn(List<CoreCluster.Core> cores) {

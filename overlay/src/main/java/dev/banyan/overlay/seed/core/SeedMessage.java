@@ -3,6 +3,7 @@ package dev.banyan.overlay.seed.core;
 import dev.banyan.overlay.membership.core.CoreCluster;
 import dev.banyan.tree.protocol.NodeId;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** The messages between a node that looks for a group and a seed. Every node can act as a seed. Constructors reject values beyond the bounds. */
@@ -36,13 +37,24 @@ public sealed interface SeedMessage {
     /** Asks whether an edge node would be admitted. The seed responds as to {@link Introduce}, but records nothing. */
     record Check(long sequence) implements SeedMessage {}
 
+    /** Asks the seed to connect to the sender's link port. It names no address: the seed dials the node that the link has authenticated. */
+    record DialBack() implements SeedMessage {}
+
     /**
      * Names members of the group.
      *
      * @param members hints, in no order; empty if the seed knows none
      * @param cores the core nodes that the seed knows
+     * @param observedHost the IP address from which the request came; absent from 0.2.0 and earlier
+     * @param publicAddress the sender's own, if it is behind NAT
      */
-    record Introduction(long sequence, List<NodeId> members, List<CoreCluster.Core> cores) implements SeedMessage {
+    record Introduction(
+            long sequence,
+            List<NodeId> members,
+            List<CoreCluster.Core> cores,
+            Optional<String> observedHost,
+            Optional<String> publicAddress)
+            implements SeedMessage {
         public Introduction {
             members = bounded(members);
             members.forEach(member -> requireText(member.name(), member.address()));

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.state.core.Value;
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
 import org.junit.jupiter.api.Test;
@@ -19,7 +20,9 @@ class MemberEntryTest {
     @Test
     void theBuildVersionFollowsTheReleasedFields() {
         assertThat(ENTRY.encode().bytes()).asString(UTF_8).isEqualTo("7 h:1 h:2 5 - 0.2.0");
-        assertThat(ENTRY.in(SITE).encode().bytes()).asString(UTF_8).isEqualTo("7 h:1 h:2 5 Leu+west 0.2.0");
+        assertThat(ENTRY.with(SITE, Connectivity.DIRECT).encode().bytes())
+                .asString(UTF_8)
+                .isEqualTo("7 h:1 h:2 5 Leu+west 0.2.0");
     }
 
     @Test

@@ -2,6 +2,7 @@ package dev.banyan.overlay.node.control;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.banyan.overlay.seed.core.RememberedNetwork;
 import dev.banyan.overlay.seed.core.SeedAddress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -27,9 +28,20 @@ class ContactsFileTest {
 
     @Test
     void format1IsWrittenAndRead() throws IOException {
-        assertThat(ContactsFile.write(SEEDS, CONTACTS)).isEqualTo(FORMAT_1);
-        assertThat(read(FORMAT_1, SEEDS)).isEqualTo(CONTACTS);
-        assertThat(read(FORMAT_1.replace("\n", "\r\n"), SEEDS)).isEqualTo(CONTACTS);
+        assertThat(ContactsFile.write(SEEDS, new RememberedNetwork(CONTACTS, "")))
+                .isEqualTo(FORMAT_1);
+assertThat(read(FORMAT_1, SEEDS)).isEqualTo(CONTACTS);
+assertThat(read(FORMAT_1.replace("\n", "\r\n"), SEEDS)).isEqualTo(CONTACTS);
+    }
+
+    @Test
+    void thePublicAddressIsAnOptionalLineThatIsNoContact() {
+        RememberedNetwork network = new RememberedNetwork(CONTACTS, "203.0.113.7");
+        String text = ContactsFile.write(SEEDS, network);
+
+        assertThat(text.replace("public address 203.0.113.7\n", "")).isEqualTo(FORMAT_1);
+        assertThat(ContactsFile.read(text.lines().toList(), SEEDS)).isEqualTo(network);
+        
     }
 
     @Test
@@ -47,14 +59,14 @@ class ContactsFileTest {
 
     @Test
     void aPeerCannotAddLinesThroughItsAddress() {
-        assertThat(ContactsFile.write(List.of(), List.of(SeedAddress.of("a", "h:1\nb h:2"))))
+        assertThat(ContactsFile.write(List.of(), new RememberedNetwork(List.of(SeedAddress.of("a", "h:1\nb h:2")), "")))
                 .isEqualTo("banyan-contacts 1\nseeds\n");
     }
 
     private List<SeedAddress> read(String text, List<String> seeds) throws IOException {
         Files.writeString(directory.resolve("contacts"), text);
         try (StateDirectory state = StateDirectory.take(directory, "a")) {
-            return state.contacts(seeds);
+            return state.contacts(seeds).contacts();
         }
     }
 }

@@ -15,6 +15,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class SeedCoreTest {
+    private static final SeedCore.Endpoints DIRECT = new SeedCore.Endpoints("10.0.0.2", "10.0.0.2");
     private static final String GROUP = "main";
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
     private static final NodeId SELF = edge(0);
@@ -29,6 +30,9 @@ class SeedCoreTest {
     private final List<String> warnings = new ArrayList<>();
     private final List<List<SeedAddress>> saved = new ArrayList<>();
     private final Cluster cluster = new Cluster();
+    private final List<NodeId> dialledBack = new ArrayList<>();
+    private final List<String> publicAddresses = new ArrayList<>();
+    private String observedHost = DIRECT.localHost();
     private long now;
 
     @Test
@@ -99,10 +103,10 @@ class SeedCoreTest {
     @Test
     void rootsLearnOfEachOtherAndAreForgottenWhenTheyFallSilent() {
         SeedCore seed = coreNode();
-        seed.received(now, edge(1), new SeedMessage.Introduce(1, GROUP, 1, true, List.of(edge(3))));
-        seed.received(now, edge(2), new SeedMessage.Introduce(1, GROUP, 1, true, List.of()));
+        seed.received(now, edge(1), DIRECT, new SeedMessage.Introduce(1, GROUP, 1, true, List.of(edge(3))));
+        seed.received(now, edge(2), DIRECT, new SeedMessage.Introduce(1, GROUP, 1, true, List.of()));
         now += 60 * SECOND;
-        seed.received(now, edge(4), newcomer());
+        seed.received(now, edge(4), DIRECT, newcomer());
 
         assertThat(responses)
                 .map(response -> ((SeedMessage.Introduction) response).members())
@@ -112,8 +116,8 @@ class SeedCoreTest {
     @Test
     void aNodeThatOnlyDialsOutIsNeverNamed() {
         SeedCore seed = coreNode();
-        seed.received(now, NodeId.outbound("runner", 1), newcomer());
-        seed.received(now, edge(1), newcomer());
+        seed.received(now, NodeId.outbound("runner", 1), DIRECT, newcomer());
+        seed.received(now, edge(1), DIRECT, newcomer());
 
         assertThat(((SeedMessage.Introduction) responses.get(1)).members()).isEmpty();
     }
@@ -121,8 +125,8 @@ class SeedCoreTest {
     @Test
     void aNodeWithAnUnprintableAddressIsNeverNamed() {
         SeedCore seed = coreNode();
-        seed.received(now, NodeId.edge("odd", 1, "two words:1"), newcomer());
-        seed.received(now, edge(1), newcomer());
+        seed.received(now, NodeId.edge("odd", 1, "two words:1"), DIRECT, newcomer());
+        seed.received(now, edge(1), DIRECT, newcomer());
 
         assertThat(((SeedMessage.Introduction) responses.get(1)).members()).isEmpty();
     }
@@ -130,7 +134,7 @@ class SeedCoreTest {
     @Test
     void aThousandSimultaneousNewcomersAreSpreadOverTenSeconds() {
         SeedCore seed = coreNode();
-        IntStream.range(0, 1000).forEach(i -> seed.received(now, edge(i), newcomer()));
+        IntStream.range(0, 1000).forEach(i -> seed.received(now, edge(i), DIRECT, newcomer()));
 
         List<Long> waits = responses.stream()
                 .filter(SeedMessage.RetryLater.class::isInstance)
@@ -143,8 +147,8 @@ class SeedCoreTest {
     void anEdgeReportsWhyTheCoreDoesNotAdmitIt() {
         cluster.obstacle = Optional.of("upgrade old-1 first");
         SeedCore core = edgeNode(List.of("s:1"), List.of());
-        coreNode().received(now, SELF, requests.get(0).message());
-        core.received(now, SEED, responses.get(0));
+        coreNode().received(now, SELF, DIRECT, requests.get(0).message());
+        core.received(now, SEED, DIRECT, responses.get(0));
         run(core, 3);
 
         assertThat(cluster.hasEdges).isFalse();
@@ -204,7 +208,7 @@ class SeedCoreTest {
         SeedCore core = coreNode();
         core.joined(now, GROUP, SEED);
         core.treeChanged(now, GROUP, new TreeEvent.RootChanged(SEED));
-        core.received(now, edge(1), new SeedMessage.Check(1));
+        core.received(now, edge(1), DIRECT, new SeedMessage.Check(1));
         run(core, 60);
 
         assertThat(requests).isEmpty();
@@ -236,7 +240,9 @@ class SeedCoreTest {
         core.received(
                 now,
                 SEED,
-                new SeedMessage.Introduction(sequence, members, cluster.cores().subList(0, 1)));
+                DIRECT,
+                new SeedMessage.Introduction(
+                        sequence, members, cluster.cores().subList(0, 1), Optional.of(observedHost), Optional.empty()));
     }
 
     private void run(SeedCore core, int seconds) {
@@ -249,17 +255,28 @@ class SeedCoreTest {
     }
 
     private SeedCore edgeNode(List<String> seeds, List<SeedAddress> remembered) {
-        SeedCore core = create(new SeedCore.Start("host:0", seeds, remembered, Optional.empty()));
+        SeedCore core = create(
+                new SeedCore.Start("host:0", seeds, new RememberedNetwork(remembered, ""), Optional.empty(), false));
         core.joined(now, GROUP, SELF);
         return core;
     }
 
     private SeedCore coreNode() {
-        return create(new SeedCore.Start("core:7360", List.of(), List.of(), Optional.of(cluster)));
+        return create(new SeedCore.Start("core:7360", List.of(), RememberedNetwork.NONE, Optional.of(cluster), false));
     }
 
     private SeedCore create(SeedCore.Start start) {
         return new SeedCore(start, new SplittableRandom(1), new SeedCore.Actions() {
+            @Override
+            public void dialBack(NodeId node) {
+                dialledBack.add(node);
+            }
+
+            @Override
+            public void natTested(String publicAddress) {
+                publicAddresses.add(publicAddress);
+            }
+
             @Override
             public void ask(SeedAddress seed, SeedMessage message) {
                 requests.add(new Request(now, seed, (SeedMessage.Introduce) message));
@@ -276,8 +293,8 @@ class SeedCoreTest {
             }
 
             @Override
-            public void remember(List<SeedAddress> addresses) {
-                saved.add(addresses);
+            public void remember(RememberedNetwork network) {
+                saved.add(network.contacts());
             }
 
             @Override

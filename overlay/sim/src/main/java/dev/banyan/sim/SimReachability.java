@@ -1,0 +1,17 @@
+package dev.banyan.sim;
+
+import java.util.Optional;
+
+/** Which simulated nodes can open connections to which. Nodes are given by their indices. */
+public interface SimReachability {
+    /** Every node reaches every other. */
+    SimReachability FULL = (from, to) -> true;
+
+    /** Whether a connection attempt arrives. Otherwise it is dropped silently. */
+    boolean canDial(int from, int to);
+
+    /** The public address from which {@code to} sees the connections of {@code from}; empty if no NAT router translates them. */
+    default Optional<String> translated(int from, int to) {
+        return Optional.empty();
+    }
+}

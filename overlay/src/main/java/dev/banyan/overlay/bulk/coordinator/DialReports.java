@@ -1,0 +1,50 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.tree.protocol.NodeId;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Tells the root which planned peers this node cannot dial, so that it plans around them, and remembers them for operators. */
+final class DialReports {
+    /** A report can be lost, and a new root knows none. */
+    private static final int FAILURES_PER_REPORT = 3;
+
+    private static final int PEERS_MAX = 32;
+
+    private final Neighbourhood neighbourhood;
+    private final AccessReports access;
+
+    /** When each peer was last reported as unreachable, oldest first. */
+    private final Map<NodeId, Long> reportedNanos = new LinkedHashMap<>();
+
+    DialReports(Neighbourhood neighbourhood, AccessReports access) {
+        this.neighbourhood = neighbourhood;
+        this.access = access;
+    }
+
+    /** A peer that has been reached before has probably died, which the root learns anyway. It is reported only if dials keep failing. */
+    void failed(TransferRecord transfer, NodeId peer, long nowNanos) {
+        int count = transfer.failedDials.merge(peer, 1, Integer::sum);
+        if ((count == 1 && !transfer.reachedPeers.contains(peer)) || count % FAILURES_PER_REPORT == 0) {
+            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, false));
+            reportedNanos.remove(peer);
+            reportedNanos.put(peer, nowNanos);
+            if (reportedNanos.size() > PEERS_MAX) {
+                reportedNanos.remove(reportedNanos.keySet().iterator().next());
+            }
+        }
+    }
+
+    void succeeded(TransferRecord transfer, NodeId peer) {
+        transfer.failedDials.remove(peer);
+        if (reportedNanos.remove(peer) != null) {
+            access.tell(new TransferMessage.Reachability(neighbourhood.self, peer, true));
+        }
+    }
+
+    List<NodeId> unreachablePeers(long nowNanos) {
+        reportedNanos.values().removeIf(nanos -> nowNanos - nanos >= FailedDials.KEEP.toNanos());
+        return List.copyOf(reportedNanos.keySet());
+    }
+}

@@ -1,0 +1,65 @@
+package dev.banyan.overlay.bulk.coordinator;
+
+import dev.banyan.overlay.bulk.plan.PairReachability;
+import dev.banyan.overlay.bulk.plan.PairReachability.FailedDial;
+import dev.banyan.overlay.bulk.plan.RosterMember;
+import dev.banyan.tree.protocol.NodeId;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+
+/** The root's record of the dials that members have reported as failed. */
+final class FailedDials {
+    /** After this time, the next transfer tries the direct connection again. */
+    static final Duration KEEP = Duration.ofHours(1);
+
+    /** Inside a site, a failure is more often an outage than a rule. */
+    private static final Duration KEEP_INSIDE_SITE = Duration.ofMinutes(10);
+
+    /** By member and peer, when the failure expires; the oldest of each member first. */
+    private final Map<NodeId, Map<NodeId, Long>> failures = new TreeMap<>();
+
+    /** Records the outcome of a dial, and returns whether that is news. */
+    boolean reported(RosterMember member, RosterMember peer, boolean reachable, long nowNanos) {
+        if (PairReachability.isHiddenByNat(member, peer)) {
+            return false;
+        }
+        Map<NodeId, Long> own = failures.computeIfAbsent(member.id(), absent -> new LinkedHashMap<>());
+        boolean wasKnown = own.remove(peer.id()) != null;
+        if (!reachable) {
+            own.put(peer.id(), nowNanos + (member.site().equals(peer.site()) ? KEEP_INSIDE_SITE : KEEP).toNanos());
+        }
+        if (own.size() > PairReachability.FAILURES_PER_MEMBER_MAX) {
+            own.remove(own.keySet().iterator().next());
+        }
+        return wasKnown == reachable;
+    }
+
+    void expire(long nowNanos) {
+        failures.values().forEach(own -> own.values().removeIf(endsNanos -> endsNanos <= nowNanos));
+    }
+
+    /** Forgets the dials from and to members that have lost their path to the root, since that explains them. */
+    void forget(Set<NodeId> members) {
+        retain(node -> !members.contains(node));
+    }
+
+    /** Returns the reachability in a roster, and forgets the dials of which one end has gone. */
+    PairReachability among(SortedMap<NodeId, RosterMember> roster) {
+        retain(roster::containsKey);
+        List<FailedDial> dials = new ArrayList<>();
+        failures.forEach((member, own) -> own.keySet().forEach(peer -> dials.add(new FailedDial(member, peer))));
+        return new PairReachability(roster, dials);
+    }
+
+    private void retain(Predicate<NodeId> members) {
+        failures.values().forEach(own -> own.keySet().removeIf(members.negate()));
+        failures.entrySet().removeIf(own -> own.getValue().isEmpty() || !members.test(own.getKey()));
+    }
+}

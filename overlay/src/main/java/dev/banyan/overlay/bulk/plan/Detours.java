@@ -1,0 +1,234 @@
+package dev.banyan.overlay.bulk.plan;
+
+import dev.banyan.overlay.bulk.plan.StripePlan.Seat;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Makes every edge of a plan one that its members can open. If only the parent can dial, it does. If neither can, or the plan names no parent,
+ * the member is connected to one on the tree's path towards the source, which becomes an extra relay if it has no seat. Neighbours in the tree can
+ * always connect, so every member gets a path. After a failed dial, a detour skips none of them, since each untried connection could cost another
+ * timeout. One instance repairs one plan.
+ */
+final class Detours {
+    /** A member takes this many children from further away than its tree neighbours. Beyond that, nearer members become relays. */
+    private static final int CHILDREN_PER_RELAY = 16;
+
+    /** A seat that is being edited. */
+    private static final class Vertex {
+        final Seat seat;
+        final int index;
+        final int[] parents;
+
+        /** The children that it has got from a detour. */
+        final Set<Integer> adopted = new TreeSet<>();
+
+        /** The rest is about the stripe at hand. */
+        boolean supplied;
+
+        final List<Vertex> children = new ArrayList<>(0);
+
+        Vertex(Seat seat, int index) {
+            this.seat = seat;
+            this.index = index;
+            this.parents = seat.parents().stream().mapToInt(Integer::intValue).toArray();
+        }
+
+        NodeId node() {
+            return seat.node();
+        }
+    }
+
+    private final NodeId source;
+    private final PairReachability reachability;
+    private final @Nullable StripePlan previous;
+    private final int stripes;
+    private final List<Vertex> vertices = new ArrayList<>();
+    private final Map<NodeId, Vertex> byNode = new LinkedHashMap<>();
+
+    /**
+     * @param seats a plan that includes the source
+     * @param previous the last repaired plan, whose detours are kept where possible; null if there is none
+     */
+    Detours(List<Seat> seats, NodeId source, PairReachability reachability, @Nullable StripePlan previous) {
+        this.source = source;
+        this.reachability = reachability;
+        this.previous = previous;
+        this.stripes = seats.get(0).parents().size();
+        seats.forEach(this::add);
+    }
+
+    /** Whether a plan has a member of the group that cannot receive one of its stripes as planned. */
+    static boolean areNeeded(StripePlan plan, NodeId source, PairReachability reachability) {
+        List<Seat> seats = plan.seats();
+        for (int index = 0; index < seats.size(); index++) {
+            NodeId child = seats.get(index).node();
+            if (child.equals(source) || reachability.member(child).isEmpty()) {
+                continue;
+            }
+            for (int parent : seats.get(index).parents()) {
+                boolean isUsable = parent != StripePlan.NO_PARENT
+                        && (reachability.canDial(child, seats.get(parent).node())
+                                || (seats.get(parent).dials(index)
+                                        && reachability.canDial(
+                                                seats.get(parent).node(), child)));
+                if (!isUsable) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    /** Returns the given seats in their order, followed by the extra relays. */
+    List<Seat> seats() {
+        // An extra relay needs all stripes, including those that were repaired before it was added.
+        for (int before = 0; before < vertices.size(); ) {
+            before = vertices.size();
+            for (int stripe = 0; stripe < stripes; stripe++) {
+                repair(stripe);
+            }
+        }
+        Map<Integer, Set<Integer>> dials = new TreeMap<>();
+        for (Vertex vertex : vertices) {
+            for (int parent : vertex.parents) {
+                if (parent != StripePlan.NO_PARENT
+                        && reachability.isReversed(vertices.get(parent).node(), vertex.node())) {
+                    dials.computeIfAbsent(parent, absent -> new TreeSet<>()).add(vertex.index);
+                }
+            }
+        }
+        return vertices.stream()
+                .map(vertex -> new Seat(
+                        vertex.node(),
+                        vertex.seat.dataAddress(),
+                        Arrays.stream(vertex.parents).boxed().toList(),
+                        vertex.seat.site(),
+                        Optional.ofNullable(dials.get(vertex.index)).map(List::copyOf)))
+                .toList();
+    }
+
+    private Vertex add(Seat seat) {
+        Vertex vertex = new Vertex(seat, vertices.size());
+        vertices.add(vertex);
+        byNode.put(seat.node(), vertex);
+        return vertex;
+    }
+
+    private void repair(int stripe) {
+        for (Vertex vertex : vertices) {
+            vertex.supplied = false;
+            vertex.children.clear();
+        }
+        Map<Vertex, List<NodeId>> cutOff = new LinkedHashMap<>();
+        for (Vertex vertex : vertices) {
+            int parent = vertex.parents[stripe];
+            if (parent != StripePlan.NO_PARENT
+                    && reachability.connects(vertices.get(parent).node(), vertex.node())) {
+                vertices.get(parent).children.add(vertex);
+            } else if (!vertex.node().equals(source)) {
+                cutOff.put(vertex, reachability.path(vertex.node(), source));
+            }
+        }
+        supply(Objects.requireNonNull(byNode.get(source)));
+        // The nearest first, because the paths of the others may lead through them.
+        cutOff.entrySet().stream()
+                .sorted(Comparator.comparingInt(entry -> entry.getValue().size()))
+                .forEachOrdered(entry -> connect(entry.getKey(), stripe, entry.getValue(), false));
+    }
+
+    /** Marks a vertex and its descendants as connected to the source. */
+    private static void supply(Vertex top) {
+        ArrayDeque<Vertex> open = new ArrayDeque<>(List.of(top));
+        while (!open.isEmpty()) {
+            Vertex vertex = open.remove();
+            if (!vertex.supplied) {
+                vertex.supplied = true;
+                open.addAll(vertex.children);
+            }
+        }
+    }
+
+    /** A vertex only gets a parent that is already supplied, so no cycle forms. */
+    private void connect(Vertex vertex, int stripe, List<NodeId> path, boolean afterFailure) {
+        if (vertex.supplied) {
+            return;
+        }
+        boolean followsTree = afterFailure || reachability.hasFailed(vertex.node());
+        Optional<NodeId> chosen = choose(vertex, stripe, path, followsTree);
+        if (chosen.isEmpty()) {
+            vertex.parents[stripe] = StripePlan.NO_PARENT;
+        } else {
+            Vertex parent = Optional.ofNullable(byNode.get(chosen.get())).orElseGet(() -> addRelay(chosen.get()));
+            connect(parent, stripe, path.subList(path.indexOf(chosen.get()) + 1, path.size()), followsTree);
+            vertex.parents[stripe] = parent.index;
+            parent.adopted.add(vertex.index);
+        }
+        supply(vertex);
+    }
+
+    private Vertex addRelay(NodeId node) {
+        RosterMember member = reachability.member(node).orElseThrow();
+        return add(new Seat(
+                node,
+                member.member().dataAddress(),
+                Collections.nCopies(stripes, StripePlan.NO_PARENT),
+                Optional.of(member.site())));
+    }
+
+    /** Prefers the nearest member of the path that has the stripe anyway, and otherwise skips as many members as possible. */
+    private Optional<NodeId> choose(Vertex vertex, int stripe, List<NodeId> path, boolean followsTree) {
+        List<NodeId> connected = path.stream()
+                .filter(node -> reachability.connects(node, vertex.node()))
+                .toList();
+        List<NodeId> candidates = followsTree ? connected : preferOutside(vertex, stripe, connected);
+        if (candidates.isEmpty()) {
+            return Optional.empty();
+        }
+        Optional<NodeId> former = formerParent(vertex.node(), stripe).filter(candidates::contains);
+        if (former.isPresent() || followsTree) {
+            return former.or(() -> Optional.of(candidates.get(0)));
+        }
+        for (NodeId node : candidates) {
+            Vertex candidate = byNode.get(node);
+            if (candidate != null && candidate.supplied) {
+                boolean hasRoom =
+                        candidate.adopted.size() < CHILDREN_PER_RELAY || candidate.adopted.contains(vertex.index);
+                return Optional.of(hasRoom ? node : candidates.get(0));
+            }
+        }
+        return Optional.of(candidates.get(candidates.size() - 1));
+    }
+
+    /** The entry of a site skips the members of its own site if it can. */
+    private List<NodeId> preferOutside(Vertex vertex, int stripe, List<NodeId> all) {
+        int parent = vertex.parents[stripe];
+        boolean isEntry = reachability.crossesSites(source, vertex.node())
+                && (parent == StripePlan.NO_PARENT
+                        || reachability.crossesSites(vertices.get(parent).node(), vertex.node()));
+        List<NodeId> outside = all.stream()
+                .filter(node -> reachability.crossesSites(node, vertex.node()))
+                .toList();
+        return isEntry && !outside.isEmpty() ? outside : all;
+    }
+
+    private Optional<NodeId> formerParent(NodeId node, int stripe) {
+        StripePlan plan = previous;
+        return plan == null || stripe >= plan.stripeCount()
+                ? Optional.empty()
+                : plan.seatOf(node).flatMap(seat -> plan.parentsOf(seat).get(stripe));
+    }
+}

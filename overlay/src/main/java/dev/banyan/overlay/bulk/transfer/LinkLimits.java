@@ -1,0 +1,42 @@
+package dev.banyan.overlay.bulk.transfer;
+
+import dev.banyan.tree.protocol.LinkRole;
+import java.util.Optional;
+
+/** Bounds the links of one transfer. Each class of peers has its own limit, so that recipients cannot displace the links that bring the data. */
+final class LinkLimits {
+    /** A hub serves many branches, each over a link that is much slower than its own. */
+    private static final int OTHER_SITES_FACTOR = 4;
+
+    private enum PeerClass {
+        ORDINARY,
+        OUTBOUND_RECIPIENT,
+        FROM_OTHER_SITE
+    }
+
+    private LinkLimits() {}
+
+    /** Whether there is room for another link. There always is for the first link with a planned parent. */
+    static boolean admit(TransferState state, BulkPeer link) {
+        PeerClass own = classOf(link);
+        long count = state.links.values().stream()
+                .filter(other -> classOf(other) == own)
+                .count();
+        return count < limitFor(state, link)
+                || (state.plannedParents.contains(Optional.of(link.peer))
+                        && state.links.values().stream().noneMatch(other -> other.peer.equals(link.peer)));
+    }
+
+    /** The most links of that link's class. */
+    static int limitFor(TransferState state, BulkPeer link) {
+        int factor = classOf(link) == PeerClass.FROM_OTHER_SITE ? OTHER_SITES_FACTOR : 1;
+        return factor * state.settings.linkLimit() + (state.isSource ? state.header.sourcePeerCount() : 0);
+    }
+
+    private static PeerClass classOf(BulkPeer link) {
+        if (!link.peer.isDialable() && !link.toSource) {
+            return PeerClass.OUTBOUND_RECIPIENT;
+        }
+        return link.remote && link.role == LinkRole.CHILD ? PeerClass.FROM_OTHER_SITE : PeerClass.ORDINARY;
+    }
+}

@@ -1,0 +1,76 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.attach.ParentChoice.Choice;
+import dev.banyan.tree.protocol.NodeId;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/**
+ * Finds a parent for a node that cannot connect to any member with a free slot: after a while, it asks a full member that it does reach for an
+ * outbound slot. Only edge nodes can be unreachable, so a group of core nodes never needs this.
+ */
+final class LastResort {
+    private final AttachContext context;
+    private final CandidateTable table;
+    private final Place place;
+
+    /** The members that were asked in this round. */
+    private final Set<NodeId> asked = new TreeSet<>();
+
+    /** Since when searches have ended at members that cannot be reached. */
+    private long blockedNanos = Long.MAX_VALUE;
+
+    /** Whether this node has needed it before, and so does not wait again. */
+    private boolean needed;
+
+    LastResort(AttachContext context, CandidateTable table, Place place) {
+        this.context = context;
+        this.table = table;
+        this.place = place;
+    }
+
+    /** The node has a parent. */
+    void attached() {
+        blockedNanos = Long.MAX_VALUE;
+    }
+
+    void roundEnded() {
+        asked.clear();
+    }
+
+    /**
+     * Returns the nearest full member that has not been asked in this round, if it is time for that.
+     *
+     * @param redirects the full members, with their children
+     */
+    Optional<Choice> choose(
+            Map<NodeId, List<ChildHint>> redirects, Predicate<NodeId> isUnreachable, Predicate<NodeId> isExcluded) {
+        boolean isBlocked = redirects.values().stream()
+                .flatMap(List::stream)
+                .anyMatch(hint -> hint.child().isEdge() && isUnreachable.test(hint.child()));
+        if (!isBlocked || !context.id().isDialable()) {
+            return Optional.empty();
+        }
+        blockedNanos = Math.min(blockedNanos, context.now());
+        if (!needed && context.now() - blockedNanos < context.patient(context.settings.claimAfter())) {
+            return Optional.empty();
+        }
+        needed = true;
+        Optional<NodeId> nearest = redirects.keySet().stream()
+                .filter(node -> !asked.contains(node) && !isExcluded.test(node) && isAttached(node))
+                .min(Comparator.comparingLong(table::lateRttNanos));
+        nearest.ifPresent(asked::add);
+        return nearest.map(Choice::ofLastResort);
+    }
+
+    private boolean isAttached(NodeId node) {
+        CandidateTable.Known known = table.get(node);
+        Position position = known == null ? null : known.position;
+        return position != null && position.attached() && ParentChoice.followsFittingRoot(position, place);
+    }
+}

@@ -1,0 +1,54 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.Site;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/** An index of the members of a subtree that are behind NAT and take children, by their {@link Site#network}. */
+final class NatMembers {
+    /** The most members that one response names. */
+    static final int NAMED_MAX = 8;
+
+    private final Map<String, Map<NodeId, Site>> byNetwork = new LinkedHashMap<>();
+
+    /** Varies the choice if more sites share a public address than a response names. */
+    private int turn;
+
+    void add(Member member) {
+        if (member.isBehindNat() && member.slots() > 0) {
+            byNetwork
+                    .computeIfAbsent(member.siteOrNone().network(), key -> new LinkedHashMap<>())
+                    .put(member.id(), member.siteOrNone());
+        }
+    }
+
+    void remove(Member member) {
+        if (member.isBehindNat()) {
+            byNetwork.computeIfPresent(member.siteOrNone().network(), (key, members) -> {
+                members.remove(member.id());
+                return members.isEmpty() ? null : members;
+            });
+        }
+    }
+
+    /** Returns the oldest member of each site that shares a network with the asker's, other than the asker. */
+    List<NodeId> near(Site site, NodeId asker) {
+        Map<Site, NodeId> oldest = new LinkedHashMap<>();
+        byNetwork.getOrDefault(site.network(), Map.of()).forEach((member, its) -> {
+            if (!member.name().equals(asker.name())) {
+                oldest.putIfAbsent(its, member);
+            }
+        });
+        List<NodeId> members = new ArrayList<>(oldest.values());
+        if (members.size() > NAMED_MAX) {
+            turn += NAMED_MAX;
+            Collections.rotate(members, turn);
+        }
+        return List.copyOf(members.subList(0, Math.min(NAMED_MAX, members.size())));
+    }
+}
