@@ -422,11 +422,13 @@ class PackageDirectionTest {
                 Part.of("overlay", "tree.config"),
                 Part.of("overlay.fetch.core", "overlay.bulk.coordinator", "overlay.bulk.transfer", "tree.protocol"),
                 Part.of("overlay.fetch.origin.core"),
+                Part.of("overlay.proxy", "overlay.fetch.origin.core", "tree.config"),
                 Part.of("overlay.recipients", "overlay"),
                 Part.of(
                         "overlay.fetch.origin",
                         "overlay",
                         "overlay.fetch.origin.core",
+                        "overlay.proxy",
                         "overlay.security",
                         "tree.config"),
                 Part.of(

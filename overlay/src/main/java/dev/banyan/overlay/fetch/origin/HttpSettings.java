@@ -3,6 +3,8 @@ package dev.banyan.overlay.fetch.origin;
 import dev.banyan.overlay.fetch.origin.core.RangeRules;
 import dev.banyan.overlay.fetch.origin.core.SharingRules;
 import dev.banyan.overlay.fetch.origin.core.SignatureParameters;
+import dev.banyan.overlay.proxy.HostPatterns;
+import dev.banyan.overlay.proxy.ProxyUrls;
 import dev.banyan.tree.config.Section;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,7 +41,7 @@ public record HttpSettings(
         String proxy = section.optionalText("proxy").strip();
         if (!proxy.isEmpty() && !proxy.equals(ProxyRules.NONE)) {
             try {
-                ProxyRules.parse(proxy);
+                ProxyUrls.parse(proxy);
             } catch (IllegalArgumentException e) {
                 throw section.bad(
                         "proxy",

@@ -1,12 +1,13 @@
 package dev.banyan.overlay.fetch.origin;
 
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.proxy.HostPatterns;
+import dev.banyan.overlay.proxy.ProxyUrls;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -15,8 +16,6 @@ import java.util.stream.Stream;
 public final class ProxyRules {
     /** The value of {@code banyan.origin.proxy} that disables all proxies. */
     static final String NONE = "none";
-
-    private static final int SOCKS_PORT = 1080;
 
     private final String configured;
     private final HostPatterns excluded;
@@ -34,28 +33,6 @@ public final class ProxyRules {
     }
 
     /**
-     * Parses the address of a proxy; without a scheme it is an HTTP proxy.
-     *
-     * @throws IllegalArgumentException if it is not an HTTP, HTTPS or SOCKS5 proxy; the message contains no password
-     */
-    static HttpUrl parse(String proxy) {
-        String url = proxy.contains("://") ? proxy : "http://" + proxy;
-        int start = url.indexOf("://") + "://".length();
-        int end = Math.max(start, url.lastIndexOf('@'));
-        // A proxy URL has no path, so these characters can only belong to a password.
-        String login = url.substring(start, end)
-                .replace("/", "%2F")
-                .replace("?", "%3F")
-                .replace("#", "%23");
-        if (url.substring(0, start).matches("(?i)socks5h?://")) {
-            HttpUrl server = HttpUrl.parse("http://" + login + url.substring(end));
-            int port = url.substring(end).matches(".*:\\d+/?") ? server.port() : SOCKS_PORT;
-            return new HttpUrl(SocksSocket.SCHEME, server.userInfo(), server.host(), port, "/", Optional.empty());
-        }
-        return HttpUrl.parse(url.substring(0, start) + login + url.substring(end));
-    }
-
-    /**
      * The proxy for a URL; empty for a direct connection.
      *
      * @throws OriginException if the environment names an unusable proxy
@@ -65,7 +42,7 @@ public final class ProxyRules {
             return Optional.empty();
         }
         if (!configured.isEmpty()) {
-            return Optional.of(parse(configured));
+            return Optional.of(ProxyUrls.parse(configured));
         }
         if (isLoopback(url)) {
             // As in Go and Java: a machine-wide proxy cannot reach this machine's loopback.
@@ -75,7 +52,7 @@ public final class ProxyRules {
         // all_proxy usually names a SOCKS proxy that is meant for other programs.
         Optional<String> proxy = variable(name).or(() -> variable("all_proxy").filter(all -> all.startsWith("http")));
         try {
-            return proxy.map(ProxyRules::parse).or(() -> ofJvm(url));
+            return proxy.map(ProxyUrls::parse).or(() -> ofJvm(url));
         } catch (IllegalArgumentException e) {
             throw new OriginException(
                     OriginException.Kind.PERMANENT,
@@ -86,10 +63,7 @@ public final class ProxyRules {
     }
 
     private Optional<String> variable(String name) {
-        return Stream.of(name, name.toUpperCase(Locale.ROOT))
-                .map(spelling -> environment.getOrDefault(spelling, "").strip())
-                .filter(value -> !value.isEmpty())
-                .findFirst();
+        return ProxyUrls.variable(environment, name);
     }
 
     private static Optional<HttpUrl> ofJvm(HttpUrl url) {
@@ -103,7 +77,7 @@ public final class ProxyRules {
                 .map(proxy -> (InetSocketAddress) proxy.address())
                 .map(address -> {
                     String host = address.getHostString();
-                    return parse((host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort());
+                    return ProxyUrls.parse((host.contains(":") ? "[" + host + "]" : host) + ":" + address.getPort());
                 });
     }
 

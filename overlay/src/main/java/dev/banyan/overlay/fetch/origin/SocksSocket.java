@@ -2,6 +2,7 @@ package dev.banyan.overlay.fetch.origin;
 
 import dev.banyan.overlay.fetch.origin.OriginException.Kind;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.proxy.ProxyUrls;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
@@ -21,7 +22,7 @@ import java.util.Optional;
  */
 final class SocksSocket extends Socket {
     /** The scheme of a SOCKS5 proxy in a {@link Routes.Route}. */
-    static final String SCHEME = "socks5";
+    static final String SCHEME = ProxyUrls.SOCKS_SCHEME;
 
     private static final int VERSION = 5;
     private static final int ANONYMOUS = 0;

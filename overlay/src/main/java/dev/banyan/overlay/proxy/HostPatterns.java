@@ -1,4 +1,4 @@
-package dev.banyan.overlay.fetch.origin;
+package dev.banyan.overlay.proxy;
 
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import io.netty.util.NetUtil;
@@ -26,7 +26,8 @@ public record HostPatterns(List<String> patterns) {
                 .toList();
     }
 
-    boolean matches(HttpUrl url) {
+    /** Whether any pattern matches the URL's host and port. */
+    public boolean matches(HttpUrl url) {
         return patterns.stream().anyMatch(pattern -> matches(pattern, url));
     }
 
