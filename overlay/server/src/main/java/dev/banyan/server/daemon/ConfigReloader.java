@@ -39,6 +39,7 @@ final class ConfigReloader {
     private static final String LOG_LEVEL = "log-level";
     private static final String TOPIC_TOKENS = "admin.topic-tokens-file";
     private static final String LABELS = "labels.";
+    private static final Set<String> PROXIES = Set.of("link.proxy", "origin.proxy");
     private static final Set<String> CERTIFICATES =
             Set.of("security.certificate", "security.key", "security.trusted", "security.tls-library");
 
@@ -125,7 +126,7 @@ final class ConfigReloader {
 
     private List<Change> changes(Set<String> keys, SortedMap<String, ConfigValue> next) {
         return keys.stream()
-                .map(key -> new Change("banyan." + key, text(current.get(key)), text(next.get(key))))
+                .map(key -> new Change("banyan." + key, text(key, current.get(key)), text(key, next.get(key))))
                 .toList();
     }
 
@@ -159,6 +160,12 @@ final class ConfigReloader {
         if (changed.contains(LOG_LEVEL)) {
             process.logLevel(settings.logLevel());
         }
+    }
+
+    /** The URL of a proxy may contain a password. */
+    static @Nullable String text(String key, @Nullable ConfigValue value) {
+        String text = text(value);
+        return text != null && PROXIES.contains(key) ? text.replaceFirst("(?s)^(\\w+://)?.*@", "$1***@") : text;
     }
 
     private static @Nullable String text(@Nullable ConfigValue value) {
