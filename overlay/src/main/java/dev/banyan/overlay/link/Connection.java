@@ -183,6 +183,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     static String remote(Channel channel) {
+        ProxyTunnel.Opened tunnel = ProxyTunnel.of(channel);
+        if (tunnel != null) {
+            return tunnel.target();
+        }
         return channel.remoteAddress() instanceof InetSocketAddress address
                 ? address.getAddress().getHostAddress()
                 : String.valueOf(channel.remoteAddress());
@@ -495,8 +499,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
         if (!over()) {
             return;
         }
+        // A proxy also closes a tunnel when it restarts, or loses its route to the peer.
+        boolean reset = !networkFailure && ProxyTunnel.of(channel) == null;
         Stage.Loss loss = new Stage.Loss(
-                failure == null ? "the connection closed unexpectedly" : failure, !networkFailure, decoder.midFrame());
+                failure == null ? "the connection closed unexpectedly" : failure, reset, decoder.midFrame());
         decoder.stop();
         // Known to the node until its delayed end is told, so that an abort before that finds it.
         arrive(

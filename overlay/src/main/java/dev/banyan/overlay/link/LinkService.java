@@ -11,6 +11,8 @@ import dev.banyan.overlay.link.handshake.Hello;
 import dev.banyan.overlay.link.handshake.Identity;
 import dev.banyan.overlay.link.pacing.DownLimit;
 import dev.banyan.overlay.link.pacing.Pacer;
+import dev.banyan.overlay.proxy.ConnectExchange;
+import dev.banyan.overlay.proxy.HttpProxy;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.WireVersions;
@@ -380,7 +382,7 @@ public final class LinkService implements AutoCloseable {
     /**
      * Opens a link. The result comes through the listener: {@code opened}, or {@code closed} alone.
      *
-     * @param address where the peer accepts links; a host name that is not resolved is looked up on a thread of its own
+     * @param address where the peer accepts links; a host name that is not resolved is looked up on a thread of its own, or by the proxy
      * @param peer who must answer there; another node or another incarnation fails the dial
      */
     public void dial(InetSocketAddress address, NodeId peer, String group, LinkKind kind, LinkListener listener) {
@@ -436,6 +438,7 @@ public final class LinkService implements AutoCloseable {
             fail(call.listener(), LinkReason.ABORTED, "this node has stopped", false);
             return;
         }
+        Optional<HttpProxy> proxy = runtime.settings().proxy().proxyFor(address);
         ChannelFuture dial = transport
                 .client()
                 .clone(loop)
@@ -449,19 +452,24 @@ public final class LinkService implements AutoCloseable {
                         Connection connection = Connection.dialled(
                                 runtime, channel, kind, call.hello().to().name());
                         register(connection);
+                        proxy.ifPresent(via -> ProxyTunnel.install(
+                                connection,
+                                new ConnectExchange(via, address),
+                                runtime.settings().handshakeTimeout()));
                     }
                 })
-                .connect(address);
+                .connect(proxy.map(HttpProxy::address).orElse(address));
         if (dial.isDone()) {
             // If no socket could be created, Netty would call a listener on a thread of its own.
-            connected(dial, address, call);
+            connected(dial, address, proxy, call);
         } else {
-            dial.addListener((ChannelFutureListener) done -> connected(done, address, call));
+            dial.addListener((ChannelFutureListener) done -> connected(done, address, proxy, call));
         }
     }
 
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
-    private void connected(ChannelFuture done, InetSocketAddress address, DialStage.Call call) {
+    private void connected(
+            ChannelFuture done, InetSocketAddress address, Optional<HttpProxy> proxy, DialStage.Call call) {
         Connection connection = done.channel().pipeline().get(Connection.class);
         if (done.isSuccess() && connection != null && !over.get()) {
             DialStage stage = new DialStage(runtime, connection, call);
@@ -479,14 +487,18 @@ public final class LinkService implements AutoCloseable {
         }
         Throwable cause = done.cause();
         NodeId peer = call.hello().to();
-        boolean refused = SocketErrors.isRefusal(cause);
+        // A proxy that refuses connections says nothing about the peer.
+        boolean refused = proxy.isEmpty() && SocketErrors.isRefusal(cause);
         LinkReason reason =
                 over.get() ? LinkReason.ABORTED : refused ? LinkReason.CONNECTION_REFUSED : LinkReason.CONNECT_FAILED;
         fail(
                 call.listener(),
                 reason,
                 "cannot connect to " + (peer.equals(LinkKind.Mail.ANY_NODE) ? "" : peer + " at ") + address + ": "
-                        + (cause == null ? "this node has stopped" : SocketErrors.describe(cause)),
+                        + (cause == null
+                                ? "this node has stopped"
+                                : proxy.map(via -> ProxyTunnel.describe(via, cause))
+                                        .orElseGet(() -> SocketErrors.describe(cause))),
                 reason == LinkReason.CONNECTION_REFUSED);
     }
 

@@ -2,6 +2,7 @@ package dev.banyan.overlay.link;
 
 import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.link.frame.FrameRules;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.tree.config.BitRate;
 import dev.banyan.tree.config.Section;
 import io.netty.channel.epoll.Epoll;
@@ -32,6 +33,7 @@ import java.util.Optional;
  * @param downLimitBitsPerSecond rate at which all bulk links of the node together are read; 0 for none
  * @param emulationBufferBytes bytes held back by emulated delay per link above which the link is not read
  * @param liveness when to ping, suspect and give up
+ * @param proxy which dials go through a proxy
  */
 public record LinkSettings(
         ListenSettings listen,
@@ -54,7 +56,8 @@ public record LinkSettings(
         Duration upBurst,
         long downLimitBitsPerSecond,
         long emulationBufferBytes,
-        LivenessSettings liveness)
+        LivenessSettings liveness,
+        ProxySettings proxy)
         implements FrameRules.Limits {
     private static final int KIB = 1 << 10;
     private static final int MIB = 1 << 20;
@@ -107,7 +110,8 @@ public record LinkSettings(
                 section.positiveDuration("up-burst", Duration.ofMillis(50)),
                 section.bitRate(0, BitRate.HIGHEST, "down-limit"),
                 section.bytesBetween(MIB, 1L << 40, "emulation-buffer", 64 * MIB),
-                LivenessSettings.from(section.section("liveness")));
+                LivenessSettings.from(section.section("liveness")),
+                ProxySettings.from(section));
         if (settings.unsentHardLimit() <= settings.unsentLimit()) {
             throw section.bad(
                     "unsent-hard-limit",

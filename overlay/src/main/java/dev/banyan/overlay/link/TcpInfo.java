@@ -2,10 +2,14 @@ package dev.banyan.overlay.link;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A snapshot of Linux's {@code struct tcp_info}. The kernel maintains it, so it is accurate while either process waits for a CPU. Fields that an
  * older kernel lacks are 0.
+ *
+ * <p>On a tunnelled link, times and losses are those of the hop to the proxy. The byte counts exclude the CONNECT exchange, because the
+ * receipts of {@link OneWayDelay} need the same count at both ends.
  */
 final class TcpInfo {
     /** The size of the structure in Linux 5.4. Later versions only append to it. */
@@ -14,8 +18,12 @@ final class TcpInfo {
     private static final long LOCAL_RTT_NANOS = 1_000_000;
 
     private final ByteBuffer struct;
+    private final int requestBytes;
+    private final int responseBytes;
 
-    TcpInfo(ByteBuffer struct) {
+    TcpInfo(ByteBuffer struct, ProxyTunnel.@Nullable Opened tunnel) {
+        this.requestBytes = tunnel == null ? 0 : tunnel.requestBytes();
+        this.responseBytes = tunnel == null ? 0 : tunnel.responseBytes();
         this.struct = struct.order(ByteOrder.nativeOrder());
     }
 
@@ -56,7 +64,7 @@ final class TcpInfo {
 
     /** Total bytes sent, without retransmissions. Packets that the host itself dropped distort it. Since Linux 4.19. */
     long sentBytes() {
-        return struct.getLong(200) - retransmittedBytes();
+        return Math.max(0, struct.getLong(200) - retransmittedBytes() - requestBytes);
     }
 
     /** Total bytes sent again. */
@@ -66,7 +74,7 @@ final class TcpInfo {
 
     /** Total bytes acknowledged in order; one more at the end that sent the SYN. */
     long ackedBytes() {
-        return struct.getLong(120);
+        return struct.getLong(120) - requestBytes;
     }
 
     /** Total bytes acknowledged, with an estimate for selective acknowledgements. */
@@ -76,7 +84,7 @@ final class TcpInfo {
 
     /** Total bytes received in order, whether or not this process has read them. */
     long receivedBytes() {
-        return struct.getLong(128);
+        return struct.getLong(128) - responseBytes;
     }
 
     /** Total segments retransmitted or received out of order. */

@@ -31,7 +31,7 @@ final class TcpOptions {
     /** Returns the state of the connection, or null if it is unavailable. */
     static @Nullable TcpInfo info(Channel channel) {
         try {
-            return isOpenEpoll(channel) ? new TcpInfo(channel.config().getOption(INFO)) : null;
+            return isOpenEpoll(channel) ? new TcpInfo(channel.config().getOption(INFO), ProxyTunnel.of(channel)) : null;
         } catch (ChannelException e) {
             LOG.debug("cannot read TCP_INFO of {}: {}", channel, e.getMessage());
             return null;

@@ -135,6 +135,7 @@ class PackageDirectionTest {
                         "overlay.link.frame",
                         "overlay.link.handshake",
                         "overlay.link.pacing",
+                        "overlay.proxy",
                         "overlay.security",
                         "tree.config",
                         "tree.latency",
@@ -192,6 +193,7 @@ class PackageDirectionTest {
                         "overlay.group",
                         "overlay.link",
                         "overlay.link.frame",
+                        "overlay.proxy",
                         "overlay.security",
                         "tree.config"),
                 Part.of(
@@ -671,6 +673,7 @@ class PackageDirectionTest {
                         "overlay.node.config",
                         "overlay.node.control",
                         "overlay.records..",
+                        "overlay.proxy",
                         "overlay.security",
                         "overlay.status",
                         "tree.config"),

@@ -2,6 +2,7 @@ package dev.banyan.server.doctor;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.LinkServiceException;
 import dev.banyan.overlay.membership.SeedCheck;
 import dev.banyan.overlay.membership.SeedCheck.Outcome;
@@ -132,17 +133,21 @@ final class ClusterCheck {
                     // The seed runs on this machine, where that port belongs to the examined node itself.
                     continue;
                 }
-                Optional<Outcome> failure = SeedCheck.connect(address);
+                InetSocketAddress link = DataAddress.parse(address);
+                // Only a link can test the path through a proxy.
+                Optional<Outcome> failure =
+                        settings.link().proxy().proxyFor(link).isPresent()
+                                ? Optional.empty()
+                                : SeedCheck.connect(address);
                 if (failure.isEmpty()) {
-                    names.otherThan(new InetSocketAddress(hostOf(seed), port), seed)
-                            .ifPresent(why -> {
-                                foreign.add(seed);
-                                findings.add(new Finding(
-                                        SEEDS,
-                                        true,
-                                        "the seed " + seed + " (banyan.seed-nodes) belongs to another cluster: " + why
-                                                + "; set banyan.cluster to the same name on all nodes"));
-                            });
+                    names.otherThan(link, seed).ifPresent(why -> {
+                        foreign.add(seed);
+                        findings.add(new Finding(
+                                SEEDS,
+                                true,
+                                "the seed " + seed + " (banyan.seed-nodes) belongs to another cluster: " + why
+                                        + "; set banyan.cluster to the same name on all nodes"));
+                    });
                 } else if (failure.get() == Outcome.DROPPED
                         && SeedCheck.connect(seed).isEmpty()) {
                     findings.add(new Finding(
