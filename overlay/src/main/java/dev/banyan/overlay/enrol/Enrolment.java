@@ -7,6 +7,7 @@ import com.typesafe.config.ConfigValueFactory;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.security.ForeignAuthority;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
@@ -127,13 +128,33 @@ public final class Enrolment {
             return config;
         }
         try {
+            Config routed = withProxy(config, identity);
             return CurrentAddresses.apply(
-                    certificate.isPresent() ? config : withIdentity(config, identity),
+                    certificate.isPresent() ? routed : withIdentity(routed, identity),
                     identity,
-                    LocalMachine::routedAddress);
+                    peers -> LocalMachine.routedAddress(peers, route(Section.at(routed, ROOT))));
         } catch (IOException e) {
             throw banyan.unavailable("state-directory", String.valueOf(e.getMessage()));
         }
+    }
+
+    private static Config withProxy(Config config, IdentityDirectory identity) throws IOException {
+        Section link = Section.at(config, ROOT).section("link");
+        if (ProxySettings.isConfigured(link)) {
+            return config;
+        }
+        ProxySettings recorded = identity.proxy(link.texts("no-proxy", List.of()));
+        return recorded.proxy()
+                .map(proxy -> config.withValue(
+                                ROOT + ".link.proxy", ConfigValueFactory.fromAnyRef(proxy.secretUrl(), ORIGIN))
+                        .withValue(
+                                ROOT + ".link.no-proxy",
+                                ConfigValueFactory.fromAnyRef(recorded.noProxy().patterns(), ORIGIN)))
+                .orElse(config);
+    }
+
+    private static ProxySettings route(Section banyan) {
+        return ProxySettings.from(banyan.section("link"));
     }
 
     private static Config withIdentity(Config config, IdentityDirectory identity) throws IOException {
@@ -165,7 +186,7 @@ public final class Enrolment {
 
     /** Chosen at each start, because the address of a container changes. */
     private static Config withHosts(Config config, List<String> peers) {
-        String address = LocalMachine.addressToward(peers);
+        String address = LocalMachine.addressToward(peers, route(Section.at(config, ROOT)));
         Map<String, Object> hosts = new TreeMap<>();
         for (String channel : List.of("link", "control")) {
             Section section = Section.at(config, ROOT).section(channel);
@@ -210,7 +231,12 @@ public final class Enrolment {
         try {
             SecretFiles.createDirectory(Objects.requireNonNull(identity.path().getParent()));
             identity.join(
-                    token, name, declaration(banyan), join.timeout(), note -> LOG.warn("node {}: {}", name, note));
+                    token,
+                    route(banyan),
+                    name,
+                    declaration(banyan),
+                    join.timeout(),
+                    note -> LOG.warn("node {}: {}", name, note));
         } catch (IOException e) {
             throw new OverlayException("node " + name + " cannot join: " + e.getMessage(), e);
         }
@@ -241,7 +267,7 @@ public final class Enrolment {
             Section banyan, IdentityDirectory identity, SecuritySettings.Files files, JoinSettings join) {
         String name = banyan.text("name");
         try {
-            Renewal renewal = new Renewal(name, identity, InstantSource.system());
+            Renewal renewal = new Renewal(name, identity, route(banyan), InstantSource.system());
             if (renewal.issuer().isEmpty()) {
                 return;
             }
@@ -261,6 +287,7 @@ public final class Enrolment {
                         e.getMessage());
                 identity.join(
                         join.token(),
+                        route(banyan),
                         name,
                         declaration(banyan),
                         join.timeout(),

@@ -5,6 +5,9 @@ import com.typesafe.config.ConfigException;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigRenderOptions;
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.proxy.HostPatterns;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
@@ -21,11 +24,13 @@ import java.security.KeyPair;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +43,7 @@ public record IdentityDirectory(Path path) {
     private static final int FORMAT = 1;
     private static final String DEPLOYERS = "deployers.conf";
     private static final String ADDRESS = "address.conf";
+    private static final String PROXY = "proxy.conf";
 
     /**
      * The host that {@code init} or {@code join} has written to the configuration.
@@ -96,22 +102,28 @@ public record IdentityDirectory(Path path) {
      * @param notes receives progress and warnings for the operator
      * @throws EnrolException if the issuer has refused or was not reached
      */
-    public void join(JoinToken token, String name, Declaration declaration, Duration patience, Consumer<String> notes)
+    public void join(
+            JoinToken token,
+            ProxySettings route,
+            String name,
+            Declaration declaration,
+            Duration patience,
+            Consumer<String> notes)
             throws IOException {
         KeyPair keys = keys();
         byte[] request =
                 EnrolRequest.join(token, name, keys.getPublic(), declaration).encode(keys.getPrivate(), nextKeys());
-        EnrolResponse.Granted granted = new IssuerClient(token.issuer())
+        EnrolResponse.Granted granted = new IssuerClient(token.issuer(), route)
                 .request(request, patience, why -> notes.accept(why + "; retrying for " + Durations.text(patience)));
         store(name, granted, token.issuer(), declaration);
         Renewal.clockAdvice(granted.issuerTime(), Instant.now()).ifPresent(notes);
     }
 
     /** Returns false if the issuer refuses the node's certificate, for example because it has been revoked or its CA removed; true if the issuer is unreachable. */
-    public boolean isAccepted(IssuerLocation issuer, Declaration declaration) throws IOException {
+    public boolean isAccepted(IssuerLocation issuer, ProxySettings route, Declaration declaration) throws IOException {
         Signer own = Signer.read(files().key(), files().certificate());
         try {
-            new IssuerClient(issuer)
+            new IssuerClient(issuer, route)
                     .request(EnrolRequest.of(
                                     EnrolRequest.Purpose.DECLARE,
                                     issuer.keyId(),
@@ -186,6 +198,37 @@ public record IdentityDirectory(Path path) {
         SecretFiles.write(content(ADDRESS, Map.of("host", address.host(), "detected", address.detected())));
     }
 
+    /**
+     * The route that {@code join} has recorded; direct if there is none.
+     *
+     * @param noProxy the configured patterns, which apply in addition to the recorded ones
+     */
+    public ProxySettings proxy(List<String> noProxy) throws IOException {
+        return read(
+                        PROXY,
+                        config -> ProxySettings.of(
+                                config.getString("url"),
+                                Stream.concat(noProxy.stream(), config.getStringList("no-proxy").stream())
+                                        .toList()))
+                .orElse(ProxySettings.DIRECT);
+    }
+
+    /**
+     * Stores the result of {@link #proxy}. It is not in {@code node.conf}, because all users can read that file.
+     *
+     * @param noProxy the configured patterns, which are not recorded
+     */
+    public void storeProxy(ProxySettings route, List<String> noProxy) throws IOException {
+        if (route.proxy().isEmpty()) {
+            AtomicFile.at(path.resolve(PROXY)).delete();
+            return;
+        }
+        List<String> patterns = new ArrayList<>(route.noProxy().patterns());
+        patterns.removeAll(new HostPatterns(noProxy).patterns());
+        Content open = content(PROXY, Map.of("url", route.proxy().get().secretUrl(), "no-proxy", patterns));
+        SecretFiles.write(Content.secret(open.file(), open.text()));
+    }
+
     /** The issuer, if this node knows one. */
     public Optional<IssuerLocation> issuer() throws IOException {
         return read(
@@ -233,6 +276,10 @@ public record IdentityDirectory(Path path) {
             }
             return Optional.of(reader.apply(config.withoutPath("format")));
         } catch (CharacterCodingException | ConfigException | IllegalArgumentException e) {
+            if (name.equals(PROXY)) {
+                // A syntax error may quote the password.
+                throw new IOException(file + " is damaged; delete it, and repeat 'banyan join' with --proxy");
+            }
             throw new IOException(
                     file + " is damaged (" + e.getMessage()
                             + "); restore it, or run 'banyan node reset' and join again",

@@ -5,6 +5,10 @@ import dev.banyan.overlay.group.DataAddress;
 import dev.banyan.overlay.link.EnrolmentPort;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.FrameTypes;
+import dev.banyan.overlay.proxy.ConnectExchange;
+import dev.banyan.overlay.proxy.HttpProxy;
+import dev.banyan.overlay.proxy.ProxyException;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.tree.backoff.Backoff;
@@ -15,6 +19,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.UnknownHostException;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
@@ -24,6 +29,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
@@ -34,17 +40,31 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
-/** Sends requests to the issuer. Nothing is sent before the server has proved that it has the pinned key. Uses no proxy. All methods block. */
+/** Sends requests to the issuer. Nothing is sent before the server has proved that it has the pinned key. All methods block. */
 public final class IssuerClient {
     private static final int CONNECT_MILLIS = 5_000;
     private static final int READ_MILLIS = 10_000;
+    private static final Duration TUNNEL_TIMEOUT = Duration.ofSeconds(10);
     private static final int RESPONSE_BYTES_MAX = 1 << 20;
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(500), Duration.ofSeconds(8));
 
     private final IssuerLocation issuer;
+    private final ProxySettings route;
 
+    /** A client that connects directly. */
     public IssuerClient(IssuerLocation issuer) {
+        this(issuer, ProxySettings.DIRECT);
+    }
+
+    /** A client that connects as the node's links do. */
+    public IssuerClient(IssuerLocation issuer, ProxySettings route) {
         this.issuer = issuer;
+        this.route = route;
+    }
+
+    /** Work that may be repeated. */
+    interface Attempt<T> {
+        T run() throws EnrolException;
     }
 
     /** Work on a connection whose server is the issuer. */
@@ -69,15 +89,17 @@ public final class IssuerClient {
      */
     public EnrolResponse.Granted request(byte[] request, Duration patience, Consumer<String> waiting)
             throws EnrolException {
+        return retrying(() -> request(request), patience, waiting);
+    }
+
+    static <T> T retrying(Attempt<T> work, Duration patience, Consumer<String> waiting) throws EnrolException {
         long endNanos = System.nanoTime() + patience.toNanos();
         for (int attempt = 0; ; attempt++) {
             try {
-                return request(request);
+                return work.run();
             } catch (EnrolException e) {
                 long leftNanos = endNanos - System.nanoTime();
-                if (e.kind() != Cause.RETRY
-                        || leftNanos <= 0
-                        || Thread.currentThread().isInterrupted()) {
+                if (!e.mayRetry() || leftNanos <= 0 || Thread.currentThread().isInterrupted()) {
                     throw e;
                 }
                 if (attempt == 0) {
@@ -101,15 +123,23 @@ public final class IssuerClient {
     private <T> T connected(Exchange<T> exchange) throws EnrolException {
         List<String> failures = new ArrayList<>();
         boolean onlyImpostors = true;
+        boolean onlyProxies = true;
+        boolean mayRetry = false;
         for (String address : issuer.addresses()) {
             Pin pin = new Pin();
-            try (Socket plain = connect(DataAddress.parse(address));
+            try (Socket plain = open(DataAddress.parse(address));
                     SSLSocket socket = handshake(plain, pin)) {
                 return exchange.run(socket);
             } catch (IOException e) {
                 onlyImpostors &= pin.mismatched;
-                failures.add(
-                        address + ": " + (pin.mismatched ? "the server does not have the issuer's key" : describe(e)));
+                onlyProxies &= e instanceof ProxyException;
+                mayRetry |= !(e instanceof ProxyException refusal && refusal.isPermanent());
+                String via = route.proxyFor(DataAddress.parse(address))
+                        .filter(proxy -> !(e instanceof ProxyException))
+                        .map(proxy -> " through the proxy " + proxy)
+                        .orElse("");
+                failures.add(address + via + ": "
+                        + (pin.mismatched ? "the server does not have the issuer's key" : describe(e)));
             }
         }
         String all = String.join("; ", failures);
@@ -121,7 +151,10 @@ public final class IssuerClient {
                 : new EnrolException(
                         Cause.RETRY,
                         "cannot reach the issuer: " + all
-                                + "; check that its node is running and that firewalls allow this port");
+                                + (onlyProxies
+                                        ? ""
+                                        : "; check that its node is running and that firewalls allow this port"),
+                        mayRetry);
     }
 
     private static String describe(IOException failure) {
@@ -129,6 +162,47 @@ public final class IssuerClient {
             return "unknown host";
         }
         return failure instanceof EOFException ? "the connection was closed" : NodeTls.reason(failure);
+    }
+
+    private Socket open(InetSocketAddress address) throws IOException {
+        HttpProxy proxy = route.proxyFor(address).orElse(null);
+        if (proxy == null) {
+            return connect(address);
+        }
+        Socket socket;
+        try {
+            socket = connect(proxy.address());
+        } catch (IOException e) {
+            throw ProxyException.unreachable(proxy, describe(e));
+        }
+        try {
+            tunnel(socket, new ConnectExchange(proxy, address));
+            return socket;
+        } catch (ProxyException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    /** Reads single bytes, so that it consumes none of the issuer's. */
+    private static void tunnel(Socket socket, ConnectExchange exchange) throws ProxyException {
+        long endNanos = System.nanoTime() + TUNNEL_TIMEOUT.toNanos();
+        try {
+            socket.getOutputStream().write(exchange.request());
+            DataInputStream in = new DataInputStream(socket.getInputStream());
+            do {
+                long leftMillis = TimeUnit.NANOSECONDS.toMillis(endNanos - System.nanoTime());
+                if (leftMillis <= 0) {
+                    throw exchange.timedOut(TUNNEL_TIMEOUT);
+                }
+                socket.setSoTimeout((int) leftMillis);
+            } while (!exchange.received(in.readByte()));
+            socket.setSoTimeout(READ_MILLIS);
+        } catch (ProxyException e) {
+            throw e;
+        } catch (IOException e) {
+            throw e instanceof SocketTimeoutException ? exchange.timedOut(TUNNEL_TIMEOUT) : exchange.closed();
+        }
     }
 
     private static Socket connect(InetSocketAddress address) throws IOException {

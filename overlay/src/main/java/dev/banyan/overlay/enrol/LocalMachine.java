@@ -1,6 +1,8 @@
 package dev.banyan.overlay.enrol;
 
 import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.proxy.HttpProxy;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.tree.config.Names;
 import io.netty.util.NetUtil;
 import java.io.IOException;
@@ -61,17 +63,32 @@ public final class LocalMachine {
 
     /** The local address from which the first routable peer is reached, else that of the default route, of any interface, or loopback. */
     public static String addressToward(List<String> peers) {
-        return routedAddress(peers)
+        return addressToward(peers, ProxySettings.DIRECT);
+    }
+
+    /** As {@link #addressToward(List)}, where the proxy stands for the peers behind it. */
+    public static String addressToward(List<String> peers, ProxySettings route) {
+        return routedAddress(peers, route)
                 .or(() -> anyAddress().map(NetUtil::toAddressString))
                 .orElse(LOOPBACK);
     }
 
     /** As {@link #addressToward}, but empty without a route, as before the network is up. */
-    static Optional<String> routedAddress(List<String> peers) {
-        return Stream.concat(peers.stream(), ANYWHERE.stream())
-                .flatMap(peer -> sourceAddress(DataAddress.parse(peer)).stream())
+    static Optional<String> routedAddress(List<String> peers, ProxySettings route) {
+        return Stream.concat(
+                        peers.stream().map(peer -> sourceAddress(DataAddress.parse(peer), route)),
+                        ANYWHERE.stream().map(peer -> sourceAddress(DataAddress.parse(peer))))
+                .flatMap(Optional::stream)
                 .findFirst()
                 .map(NetUtil::toAddressString);
+    }
+
+    /** A proxy on this machine says nothing about its network, and only the proxy can resolve the peer's name. */
+    private static Optional<InetAddress> sourceAddress(InetSocketAddress peer, ProxySettings route) {
+        Optional<HttpProxy> proxy = route.proxyFor(peer);
+        return proxy.flatMap(via -> sourceAddress(via.address()))
+                .filter(own -> !own.isLoopbackAddress())
+                .or(() -> proxy.isPresent() && peer.isUnresolved() ? Optional.empty() : sourceAddress(peer));
     }
 
     private static Optional<InetAddress> sourceAddress(InetSocketAddress peer) {

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.enrol;
 
 import dev.banyan.overlay.enrol.EnrolRequest.Purpose;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.PemFile;
 import dev.banyan.overlay.security.SecretFiles;
@@ -48,6 +49,7 @@ public final class Renewal {
 
     private final String node;
     private final IdentityDirectory identity;
+    private final ProxySettings route;
     private final InstantSource clock;
     private volatile Optional<IssuerLocation> issuer;
     private volatile Optional<String> problem = Optional.empty();
@@ -60,9 +62,11 @@ public final class Renewal {
     private long warnNanos = System.nanoTime();
 
     /** Reads the issuer's location, if the node has stored one. Blocks. */
-    public Renewal(String node, IdentityDirectory identity, InstantSource clock) throws IOException {
+    public Renewal(String node, IdentityDirectory identity, ProxySettings route, InstantSource clock)
+            throws IOException {
         this.node = node;
         this.identity = identity;
+        this.route = route;
         this.clock = clock;
         this.issuer = identity.issuer();
     }
@@ -225,7 +229,7 @@ public final class Renewal {
                 .encode(own.key(), next);
         Function<byte[], EnrolResponse> handler = local;
         EnrolResponse.Granted granted = handler == null
-                ? new IssuerClient(location).request(request)
+                ? new IssuerClient(location, route).request(request)
                 : IssuerClient.granted(handler.apply(request));
         if (stopped) {
             // As after a lost response, the next start repeats the request with the stored key.

@@ -30,6 +30,7 @@ record NodeCredentials(
                 : Optional.of(new Renewal(
                         settings.name(),
                         IdentityDirectory.in(settings.stateDirectory().get()),
+                        settings.link().proxy(),
                         InstantSource.system()));
         Optional<NodeTls> tls = NodeTls.of(security, settings.name());
         if (tls.isPresent()

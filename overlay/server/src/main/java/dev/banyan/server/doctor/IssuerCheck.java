@@ -9,6 +9,7 @@ import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.IssuerLocation;
 import dev.banyan.overlay.enrol.JoinSettings;
 import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.daemon.ServerSettings;
 import dev.banyan.server.issuer.IssuerDirectory;
@@ -35,9 +36,11 @@ final class IssuerCheck {
     static List<Finding> beforeJoining(OverlaySettings settings) {
         try {
             ServerSettings.validate(settings);
-            new IssuerClient(new JoinSettings(Section.at(settings.config(), "banyan.join"), System.getenv())
-                            .token()
-                            .issuer())
+            new IssuerClient(
+                            new JoinSettings(Section.at(settings.config(), "banyan.join"), System.getenv())
+                                    .token()
+                                    .issuer(),
+                            ProxySettings.from(Section.at(settings.config(), "banyan.link")))
                     .probe();
             return List.of(new Finding(
                     CHECK, false, "the node has not joined yet; start it, and run this again for the other checks"));
@@ -93,7 +96,7 @@ final class IssuerCheck {
                 if (running.isPresent()
                         || !IssuerDirectory.in(settings.stateDirectory().orElseThrow())
                                 .exists()) {
-                    new IssuerClient(issuer.get()).probe();
+                    new IssuerClient(issuer.get(), settings.link().proxy()).probe();
                 }
             }
         } catch (EnrolException e) {

@@ -12,6 +12,7 @@ import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.enrol.KeyReplacement;
 import dev.banyan.overlay.enrol.Renewal;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.records.RecordSignatures;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.security.Certificates;
@@ -119,7 +120,7 @@ class KeyReplacementTest {
 
     private Signer renew() throws IOException {
         now = now.plus(Duration.ofDays(45));
-        Renewal renewal = new Renewal("web", identity, () -> now);
+        Renewal renewal = new Renewal("web", identity, ProxySettings.DIRECT, () -> now);
         renewal.useLocal(this::handle);
         renewal.renew(files, NOTHING);
         assertThat(Files.readString(files.key())).containsOnlyOnce("BEGIN PRIVATE KEY");
@@ -147,7 +148,7 @@ class KeyReplacementTest {
     @Test
     void aResponseThatArrivesAfterTheNodeHasStoppedIsLeftToTheNextStart() throws IOException {
         now = now.plus(Duration.ofDays(1));
-        Renewal renewal = new Renewal("web", identity, () -> now);
+        Renewal renewal = new Renewal("web", identity, ProxySettings.DIRECT, () -> now);
         renewal.useLocal(request -> {
             renewal.stop();
             return handle(request);

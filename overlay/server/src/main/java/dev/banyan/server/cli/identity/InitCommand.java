@@ -20,6 +20,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -78,7 +79,7 @@ public final class InitCommand implements Runnable {
         SetupOptions.requireDeployers(deployers);
         NodeSetup setup = NodeSetup.of(options);
         setup.checkLabels();
-        ListenSettings link = setup.link(List.of());
+        ListenSettings link = setup.link();
         IssuerDirectory issuer = IssuerDirectory.in(setup.stateDirectory());
         try (Closeable ignored = setup.lock()) {
             boolean isNew = !setup.identity().exists();
@@ -91,7 +92,7 @@ public final class InitCommand implements Runnable {
                     link,
                     isNew,
                     lifetime == null ? List.of() : List.of("issuer.certificate-lifetime = " + setting(lifetime)));
-            setup.report(console, isNew ? "initialised" : "already initialised");
+            setup.report(console, isNew ? "initialised" : "already initialised", Optional.empty());
             warnOfIgnoredOptions(NodeSetup.of(options).configured());
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);

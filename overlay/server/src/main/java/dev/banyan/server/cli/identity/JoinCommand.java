@@ -7,12 +7,15 @@ import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.enrol.LocalMachine;
 import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.DurationConverter;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.tree.config.Section;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -20,6 +23,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -59,6 +64,13 @@ public final class JoinCommand implements Runnable {
             description = "How long to try to reach the issuer (default: 60s).")
     private Duration timeout = DEFAULT_TIMEOUT;
 
+    @Option(
+            names = "--proxy",
+            paramLabel = "URL",
+            description =
+                    "The HTTP proxy for this command and the node, or 'none' (default: a direct connection, else $$https_proxy, $$all_proxy or $$http_proxy).")
+    private @Nullable String proxy;
+
     @Mixin
     private final SetupOptions options = new SetupOptions();
 
@@ -66,68 +78,108 @@ public final class JoinCommand implements Runnable {
         this.console = console;
     }
 
-    /** Creates a missing configuration file with the token in the environment, as this command would. */
-    public static void createFromEnvironment(Console console, Path config) {
+    /** @param obtained whether a certificate was obtained */
+    private record Outcome(boolean obtained, String route) {}
+
+    /**
+     * Creates a missing configuration file with the token in the environment, as this command would.
+     *
+     * @param overrides the node's {@code KEY=VALUE} settings, which may name its proxy
+     */
+    public static void createFromEnvironment(Console console, Path config, List<String> overrides) {
         JoinCommand join = new JoinCommand(console);
+        Section link = Section.at(
+                NodeConfig.load(overrides.stream()
+                                .filter(override -> override.strip().startsWith("banyan.link"))
+                                .toList())
+                        .config(),
+                "banyan.link");
         boolean isInstalled = config.toAbsolutePath()
                 .normalize()
                 .equals(NodeOptions.installed().toAbsolutePath().normalize());
+        Outcome outcome;
         if (isInstalled) {
-            join.join(NodeSetup.of(join.options));
+            outcome = join.join(NodeSetup.of(join.options), link);
         } else {
             Path directory = Objects.requireNonNull(config.toAbsolutePath().getParent());
             join.options.directory = directory;
-            join.join(new NodeSetup(join.options, config, directory));
+            outcome = join.join(new NodeSetup(join.options, config, directory), link);
+        }
+        if (!outcome.route().equals(JoinRoute.DIRECT)) {
+            console.note("joined; route: " + outcome.route());
         }
     }
 
     @Override
     public void run() {
         NodeSetup setup = NodeSetup.of(options);
-        setup.report(console, join(setup) ? "joined" : "already joined");
+        Outcome outcome = join(setup, Section.at(setup.configured(), "link"));
+        setup.report(console, outcome.obtained() ? "joined" : "already joined", Optional.of(outcome.route()));
     }
 
-    /** Returns whether a certificate was obtained. */
-    private boolean join(NodeSetup setup) {
+    private Outcome join(NodeSetup setup, Section configuredLink) {
         JoinToken token = token();
         setup.checkLabels();
-        ListenSettings link = setup.link(token.issuer().addresses());
+        // Rejects an invalid --address before anything is created or contacted.
+        setup.link();
+        JoinRoute routes = new JoinRoute(configuredLink, Optional.ofNullable(proxy), System.getenv(), this::note);
         IdentityDirectory identity = setup.identity();
         try (Closeable ignored = setup.lock()) {
             boolean isNew = !identity.exists();
+            if (!isNew) {
+                requireSame(setup, token);
+            }
+            long startNanos = System.nanoTime();
+            ProxySettings route = routes.choose(identity, token.issuer(), timeout);
+            Duration left = timeout.minusSeconds(
+                    Math.min(timeout.toSeconds(), TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos)));
+            ListenSettings link = setup.link(token.issuer().addresses(), route);
             boolean obtains =
                     isNew || identity.certificate().getNotAfter().toInstant().isBefore(Instant.now());
             if (isNew) {
-                enrol(setup, token, link);
-            } else if (identity.issuer()
-                    .filter(known -> known.keyId().equals(token.issuer().keyId()))
-                    .isEmpty()) {
-                throw new CommandFailedException(
-                        "this machine has joined another issuer, and its identity is never replaced; for a second node, pass --directory and --address, or run 'banyan node reset' first");
+                enrol(setup, token, link, route, left);
             } else {
-                setup.requireUnchanged();
-                obtains = obtains || !identity.isAccepted(token.issuer(), setup.declaration(link));
+                obtains = obtains || !identity.isAccepted(token.issuer(), route, setup.declaration(link));
                 if (obtains) {
                     identity.join(
                             token,
+                            route,
                             identity.enrolment().getString("name"),
                             setup.declaration(link),
-                            timeout,
+                            left,
                             this::note);
                 }
             }
+            routes.record(identity, route);
             setup.writeConfig(link, isNew, List.of());
-            return obtains;
+            if (route.proxy().isPresent()
+                    && !identity.enrolment().getString("role").equals("edge")) {
+                note(
+                        "warning: only links use the proxy; a core node also needs direct connections to the other core nodes");
+            }
+            return new Outcome(obtains, JoinRoute.describe(route, token.issuer()));
         } catch (IOException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
     }
 
-    private void enrol(NodeSetup setup, JoinToken token, ListenSettings link) throws IOException {
+    private static void requireSame(NodeSetup setup, JoinToken token) throws IOException {
+        if (setup.identity()
+                .issuer()
+                .filter(known -> known.keyId().equals(token.issuer().keyId()))
+                .isEmpty()) {
+            throw new CommandFailedException(
+                    "this machine has joined another issuer, and its identity is never replaced; for a second node, pass --directory and --address, or run 'banyan node reset' first");
+        }
+        setup.requireUnchanged();
+    }
+
+    private void enrol(NodeSetup setup, JoinToken token, ListenSettings link, ProxySettings route, Duration patience)
+            throws IOException {
         String name = setup.givenName().orElseGet(() -> LocalMachine.name(link.advertisedHost()));
         Declaration declaration = setup.declaration(link);
         try {
-            setup.identity().join(token, name, declaration, timeout, this::note);
+            setup.identity().join(token, route, name, declaration, patience, this::note);
         } catch (EnrolException e) {
             if (e.kind() != EnrolResponse.Cause.NAME_TAKEN
                     || setup.givenName().isPresent()
@@ -138,7 +190,7 @@ public final class JoinCommand implements Runnable {
             String other =
                     LocalMachine.label(name + "-" + declaration.linkAddress().replaceFirst(":7360$", ""));
             note("the name " + name + " is taken; using " + other);
-            setup.identity().join(token, other, declaration, timeout, this::note);
+            setup.identity().join(token, route, other, declaration, patience, this::note);
         }
     }
 

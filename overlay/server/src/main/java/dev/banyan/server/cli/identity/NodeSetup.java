@@ -14,6 +14,7 @@ import dev.banyan.overlay.link.Hosts;
 import dev.banyan.overlay.link.ListenSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.security.SecuritySettings;
@@ -151,16 +152,21 @@ final class NodeSetup {
         return options.address != null;
     }
 
+    /** Where other nodes reach this one, for a node without peers. */
+    ListenSettings link() {
+        return link(List.of(), ProxySettings.DIRECT);
+    }
+
     /**
      * Where other nodes reach this one.
      *
-     * @param peers addresses that this machine must reach
+     * @param peers addresses that this machine must reach on that route
      */
-    ListenSettings link(List<String> peers) {
+    ListenSettings link(List<String> peers, ProxySettings route) {
         int port = existing.getInt("link.port") == 0 ? LINK_PORT : existing.getInt("link.port");
         String text = options.address != null ? options.address : configuredHost();
         if (options.address == null && (text.isEmpty() || (hasLostAddress() && isDetected()))) {
-            text = LocalMachine.addressToward(peers);
+            text = LocalMachine.addressToward(peers, route);
         } else if (options.address == null && hasLostAddress()) {
             throw new CommandFailedException(Hosts.absenceAdvice(text).orElse(text));
         }
@@ -171,7 +177,8 @@ final class NodeSetup {
             String host = Hosts.parse(hasPort ? text.substring(0, text.lastIndexOf(':')) : text);
             port = hasPort ? DataAddress.parse(text).getPort() : port;
             if (!Hosts.isWildcard(host) && port > PORT_DISTANCE) {
-                return new ListenSettings(LocalMachine.listenHost(host), port, host, 0);
+                return new ListenSettings(
+                        LocalMachine.listenHost(host), port, host, 0);
             }
         } catch (IllegalArgumentException e) {
             // Reported below.
@@ -245,7 +252,7 @@ final class NodeSetup {
             return;
         }
         ListenSettings configured = ListenSettings.from(Section.at(existing, "link"));
-        ListenSettings asked = link(List.of());
+        ListenSettings asked = link();
         boolean sameAddress = options.address == null
                 || hasLostAddress()
                 || asked.advertised(asked.port()).equals(configured.advertised(configured.port()));
@@ -391,7 +398,7 @@ final class NodeSetup {
     }
 
     /** Prints what the configuration says, and how to start the node. */
-    void report(Console console, String outcome) {
+    void report(Console console, String outcome, Optional<String> route) {
         Config config = NodeConfig.raw(file);
         ListenSettings link = ListenSettings.from(Section.at(config, "banyan.link"));
         console.print(outcome + " cluster " + config.getString("banyan.cluster"));
@@ -399,6 +406,7 @@ final class NodeSetup {
         console.print("  role:     " + config.getString("banyan.role")
                 + (IssuerDirectory.in(stateDirectory()).exists() ? ", issuer" : ""));
         console.print("  address:  " + link.advertised(link.port()));
+        route.ifPresent(text -> console.print("  route:    " + text));
         console.print("  config:   " + file);
         console.print("  received: " + config.getString("banyan.bulk.receive-directory"));
         printStart(console, file);

@@ -184,7 +184,7 @@ public final class NodeCommand implements Runnable, OwnLogging {
                 && Files.notExists(config)
                 && !Objects.requireNonNullElse(System.getenv(JoinToken.VARIABLE), "")
                         .isBlank()) {
-            JoinCommand.createFromEnvironment(console, config);
+            JoinCommand.createFromEnvironment(console, config, overrides);
         }
         OverlaySettings settings = runner.load(config, allOverrides());
         if (check) {

@@ -19,6 +19,7 @@ import dev.banyan.overlay.enrol.IssuerClient;
 import dev.banyan.overlay.enrol.JoinToken;
 import dev.banyan.overlay.node.Nodes;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.security.Certificates;
 import dev.banyan.overlay.security.NodeTls;
 import dev.banyan.server.issuer.IssuerDirectory;
@@ -312,6 +313,7 @@ class JoinCommandTest {
                         cluster.identity("fleet-" + i)
                                 .join(
                                         JoinToken.parse(token),
+                                        ProxySettings.DIRECT,
                                         "fleet-" + i,
                                         new Declaration("", List.of()),
                                         SOON,

@@ -15,6 +15,7 @@ import dev.banyan.overlay.enrol.IdentityDirectory;
 import dev.banyan.overlay.enrol.Renewal;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.overlay.proxy.ProxySettings;
 import dev.banyan.overlay.records.RecordFiles;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.security.PeerTrust;
@@ -315,7 +316,7 @@ class MachineLifecycleTest {
     /** Retries, because a renewal within the same second does not extend the certificate. */
     private void renew(String name) throws IOException {
         IdentityDirectory identity = cluster.identity(name);
-        Renewal renewal = new Renewal(name, identity, InstantSource.system());
+        Renewal renewal = new Renewal(name, identity, ProxySettings.DIRECT, InstantSource.system());
         await().ignoreExceptionsInstanceOf(IOException.class)
                 .untilAsserted(() -> renewal.renew(identity.files(), new Declaration("", List.of())));
     }

@@ -1,0 +1,113 @@
+package dev.banyan.server.cli.identity;
+
+import dev.banyan.overlay.enrol.IdentityDirectory;
+import dev.banyan.overlay.enrol.IssuerLocation;
+import dev.banyan.overlay.enrol.RouteSearch;
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.proxy.ProxySettings;
+import dev.banyan.overlay.proxy.ProxyVariables;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.tree.config.Durations;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Chooses whether {@code join} and the node connect directly or through a proxy. Blocking. */
+final class JoinRoute {
+    /** The description of the route without a proxy. */
+    static final String DIRECT = "direct";
+
+    private final Section link;
+    private final Optional<ProxySettings> option;
+    private final Map<String, String> environment;
+    private final Consumer<String> notes;
+
+    /**
+     * @param link the section {@code banyan.link} of the existing configuration
+     * @param url the value of {@code --proxy}
+     * @throws CommandFailedException if that is malformed, or contradicts the configuration
+     */
+    JoinRoute(Section link, Optional<String> url, Map<String, String> environment, Consumer<String> notes) {
+        this.link = link;
+        this.environment = environment;
+        this.notes = notes;
+        try {
+            this.option = url.map(text -> ProxySettings.of(text, noProxy()));
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailedException("--proxy " + e.getMessage(), ExitCode.USAGE);
+        }
+        if (ProxySettings.isConfigured(link)
+                && option.filter(asked -> !asked.equals(ProxySettings.from(link)))
+                        .isPresent()) {
+            throw new CommandFailedException(
+                    "--proxy differs from banyan.link.proxy in the node's configuration; omit the option, or remove that setting",
+                    ExitCode.USAGE);
+        }
+    }
+
+    private List<String> noProxy() {
+        return link.texts("no-proxy", List.of());
+    }
+
+    /**
+     * Returns the route. It contacts the issuer only if there is a choice, or if the route of a node that has joined is to change.
+     *
+     * @throws IOException if no route reaches the issuer within the timeout
+     */
+    ProxySettings choose(IdentityDirectory identity, IssuerLocation issuer, Duration timeout) throws IOException {
+        if (ProxySettings.isConfigured(link)) {
+            return ProxySettings.from(link);
+        }
+        if (identity.exists()) {
+            // Scripts repeat the command, and a brief outage must not move the node to a proxy.
+            ProxySettings recorded = identity.proxy(noProxy());
+            return option.isEmpty() || option.get().proxy().equals(recorded.proxy())
+                    ? recorded
+                    : search(issuer, List.of(replacing(recorded, option.get())), timeout);
+        }
+        if (option.isPresent()) {
+            return option.get();
+        }
+        List<ProxySettings> routes = new ArrayList<>(List.of(ProxySettings.DIRECT));
+        routes.addAll(ProxyVariables.read(environment, noProxy(), addresses(issuer), notes));
+        return routes.size() == 1 ? ProxySettings.DIRECT : search(issuer, routes, timeout);
+    }
+
+    /** A new password or proxy keeps the recorded exceptions. */
+    private static ProxySettings replacing(ProxySettings recorded, ProxySettings asked) {
+        return recorded.proxy().isEmpty() ? asked : new ProxySettings(asked.proxy(), recorded.noProxy());
+    }
+
+    private ProxySettings search(IssuerLocation issuer, List<ProxySettings> routes, Duration timeout)
+            throws IOException {
+        return new RouteSearch(issuer, routes)
+                .run(timeout, why -> notes.accept(why + "; retrying for " + Durations.text(timeout)));
+    }
+
+    /** Stores the route for the node, unless the configuration names one. */
+    void record(IdentityDirectory identity, ProxySettings route) throws IOException {
+        if (!ProxySettings.isConfigured(link) && !route.equals(identity.proxy(noProxy()))) {
+            identity.storeProxy(route, noProxy());
+        }
+    }
+
+    /** Describes the route without its password. */
+    static String describe(ProxySettings route, IssuerLocation issuer) {
+        boolean isBypassed = addresses(issuer).stream()
+                .allMatch(address -> route.proxyFor(address).isEmpty());
+        return route.proxy()
+                .map(proxy -> (isBypassed ? "direct to the issuer, otherwise " : "") + "through the proxy " + proxy)
+                .orElse(DIRECT);
+    }
+
+    private static List<InetSocketAddress> addresses(IssuerLocation issuer) {
+        return issuer.addresses().stream().map(DataAddress::parse).toList();
+    }
+}
