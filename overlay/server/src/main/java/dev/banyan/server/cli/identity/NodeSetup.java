@@ -178,7 +178,7 @@ final class NodeSetup {
             port = hasPort ? DataAddress.parse(text).getPort() : port;
             if (!Hosts.isWildcard(host) && port > PORT_DISTANCE) {
                 return new ListenSettings(
-                        LocalMachine.listenHost(host), port, host, 0);
+                        LocalMachine.listenHost(host), port, host, existing.getInt("link.advertised-port"));
             }
         } catch (IllegalArgumentException e) {
             // Reported below.
@@ -224,7 +224,7 @@ final class NodeSetup {
                         ? link.port() - PORT_DISTANCE
                         : configured,
                 link.advertisedHost(),
-                0);
+                existing.getInt("control.advertised-port"));
     }
 
     Declaration declaration(ListenSettings link) {

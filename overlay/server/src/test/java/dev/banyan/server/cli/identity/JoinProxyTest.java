@@ -197,4 +197,28 @@ class JoinProxyTest {
             assertThat(proxy.requests()).hasSize(1);
         }
     }
+
+    @Test
+    void aHubBehindAnotherPortNamesThatPortInTokensAndSeeds() throws IOException {
+        int inner = FreePorts.next();
+        try (TokenCluster hub = new TokenCluster(directory.resolve("hub"));
+                MockProxy proxy = MockProxy.to(inner)) {
+            Files.createDirectories(hub.directory("issuer"));
+            Files.writeString(
+                    hub.config("issuer"),
+                    "banyan { link { port = " + inner + ", advertised-port = 443 }, control.port = " + FreePorts.next()
+                            + " }");
+            hub.init();
+            assertThat(hub.identity("issuer").enrolment().getStringList("edge-seeds"))
+                    .containsExactly("127.0.0.1:443");
+
+            hub.joinIn("shop", hub.token(), "--name", "shop", "--address", "127.0.0.1", "--proxy", proxy.address())
+                    .succeeds();
+            hub.member("shop", "main");
+
+            assertThat(hub.settings("shop").config().getStringList("banyan.edge-seeds"))
+                    .containsExactly("127.0.0.1:443");
+            assertThat(proxy.requests()).allMatch(request -> request.startsWith("CONNECT 127.0.0.1:443 "));
+        }
+    }
 }
