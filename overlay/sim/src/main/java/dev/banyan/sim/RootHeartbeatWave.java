@@ -41,6 +41,9 @@ final class RootHeartbeatWave implements SimTree.Beacons {
     /** The beacons per second that are counted for each node that hears a stream, by index. */
     private final TreeMap<Integer, Double> counted = new TreeMap<>();
 
+    /** The interval of the sender of the current beacon. */
+    private long intervalNanos;
+
     /** The root that has sent the current beacon. */
     private Optional<NodeId> root = Optional.empty();
 
@@ -77,6 +80,7 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         }
         visited.clear();
 
+        intervalNanos = sender.attachment().heartbeatIntervalNanos();
         tell(sender, child, SimNames.index(child), stream);
         tellWaiting(stream);
     }
@@ -138,7 +142,8 @@ final class RootHeartbeatWave implements SimTree.Beacons {
         }
         boolean heardBefore = node.attachment().stream() != null;
         boolean news = node.hear(stream, from);
-        double perSecond = SECOND_NANOS / node.attachment().heartbeatIntervalNanos();
+        double perSecond =
+                SECOND_NANOS / Math.max(intervalNanos, node.attachment().heartbeatIntervalNanos());
         double before = heardBefore ? counted.getOrDefault(index, 0.0) : 0;
         if (node.attachment().stream() == stream && perSecond != before) {
             counted.put(index, perSecond);

@@ -7,6 +7,9 @@ import java.util.TreeMap;
 
 /** The mail links of a simulated node. It hears from nodes that can connect to it, and from those to which it has recently connected itself. */
 final class SimFirewall {
+    /** The reason of a rejected dial. */
+    static final String BLOCKED = "blocked by a firewall";
+
     /** As long as a real node keeps a silent mail link open. */
     private static final long IDLE_NANOS = Duration.ofSeconds(30).toNanos();
 
@@ -15,10 +18,17 @@ final class SimFirewall {
 
     private final int self;
     private final SimReachability network;
+    private final boolean rejects;
 
-    SimFirewall(int self, SimReachability network) {
+    /** @param rejects whether a blocked dial fails at once instead of timing out */
+    SimFirewall(int self, SimReachability network, boolean rejects) {
+        this.rejects = rejects;
         this.self = self;
         this.network = network;
+    }
+
+    boolean rejects() {
+        return rejects;
     }
 
     /** Whether that node can open a connection to this one. */

@@ -203,8 +203,8 @@ public final class SimGroup {
                         metered.test(index)));
         SimReachability around = network;
         Optional<SimFirewall> firewall = firewalled || !around.equals(SimReachability.FULL)
-                ? Optional.of(
-                        new SimFirewall(index, (from, to) -> around.canDial(from, to) && !(firewalled && to == index)))
+                ? Optional.of(new SimFirewall(
+                        index, (from, to) -> around.canDial(from, to) && !(firewalled && to == index), firewalled))
                 : Optional.empty();
         if (id.isEdge()) {
             return new SimNode.Bootstrap(List.of(), seeds, firewall);

@@ -358,8 +358,9 @@ public final class SimNode implements SimProcess {
             if (!hello.to().isDialable()) {
                 throw new IllegalStateException(hello.from() + " has dialled " + hello.to() + ", which only dials out");
             } else if (firewall != null && !firewall.accepts(SimNames.index(hello.from()))) {
-                // Dropped, so that the dial times out.
-                return true;
+                if (firewall.rejects()) {
+                    shell.refuse(event.link(), SimFirewall.BLOCKED);
+                }
             } else if (!hello.to().equals(shell.id)) {
                 shell.refuse(event.link(), "this is " + shell.id + ", not " + hello.to());
             } else if (hello.kind() instanceof LinkKind.Tree kind) {
@@ -382,7 +383,11 @@ public final class SimNode implements SimProcess {
 
         @Override
         public Boolean linkRefused(SimEvent.LinkRefused event) {
-            gone(event.link(), "refused: " + event.reason(), false, true);
+            gone(
+                    event.link(),
+                    "refused: " + event.reason(),
+                    false,
+                    !event.reason().equals(SimFirewall.BLOCKED));
             return true;
         }
 

@@ -15,6 +15,8 @@ import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.NodeId;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -106,7 +108,7 @@ class OutboundTransferSimulationTest {
             assertThat(outcome().unverified())
                     .as(members.rerun())
                     .allMatch(entry -> entry.state() instanceof MemberState.Failed failed
-                            && failed.reason().endsWith("banyan.link.inbound = off"))
+                            && failed.reason().endsWith("so that data can be relayed"))
                     .map(entry -> SimNames.index(entry.node()))
                     .containsExactlyInAnyOrderElementsOf(expected);
         }
@@ -189,13 +191,9 @@ class OutboundTransferSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void aSendToMembersThatCannotConnectToItsSourceFailsAndNamesTheRemedy(long seed) {
+    void aSendToMembersThatCannotConnectToItsSourceIsRelayed(long seed) {
         OutboundGroup members = groupWithBlockedMember(seed);
-        Sent sent = Sent.to(members, 10, List.of(8, 9));
-
-        members.simulation.runFor(Duration.ofSeconds(30));
-
-        sent.assertCutOff(List.of(8, 9));
+        Sent.to(members, 10, List.of(8, 9)).await();
     }
 
     /** Returns the edge nodes that accept connections and have no children, so that no tree link connects two of them. */
@@ -211,17 +209,43 @@ class OutboundTransferSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void onlyTheRecipientsBehindAFirewallFailAndTheyCatchUpWhenItOpens(long seed) {
+    void recipientsBehindAFirewallAreReachedAlongTheTreeAndTheNextSendDoesNotWait(long seed) {
         OutboundGroup members = group(seed, 20, 0);
         List<Integer> leaves = leaves(members);
+        members.simulation.partition(leaves.subList(0, 1), leaves.subList(1, 2));
+        Sent.to(members, leaves.get(0), leaves.subList(1, 2)).await();
+        assertThat(members.node(leaves.get(1)).group().unreachablePeers(members.simulation.nowNanos()))
+                .containsExactly(members.node(leaves.get(0)).id());
+
+        long beganNanos = members.simulation.nowNanos();
+        Sent.to(members, leaves.get(0), leaves.subList(1, 2)).await();
+        assertThat(Duration.ofNanos(members.simulation.nowNanos() - beganNanos))
+                .as(members.rerun())
+                .isLessThan(Duration.ofMillis(2900));
+    }
+
+    /** Twenty members. A firewall admits no new connection from or to those in the set, but keeps their tree links. */
+    private static OutboundGroup groupWithFirewall(long seed, Set<Integer> blocked) {
+        OutboundGroup members = new OutboundGroup(seed, 20, 0, OutboundTransferSimulationTest.class);
+        members.group.restrict((from, to) -> !blocked.contains(from) && !blocked.contains(to));
+        members.formTree().limitUplinks();
+        return members;
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void onlyRecipientsThatCanOpenNoLinkFailAndTheyCatchUpWhenTheyCan(long seed) {
+        Set<Integer> firewall = new TreeSet<>();
+        OutboundGroup members = groupWithFirewall(seed, firewall);
+        List<Integer> leaves = leaves(members);
         List<Integer> blocked = leaves.subList(3, seed % 2 == 0 ? 4 : 6);
-        var firewall = members.simulation.partition(leaves.subList(0, 3), blocked);
+        firewall.addAll(blocked);
         Sent sent = Sent.to(members, leaves.get(0), leaves.subList(1, 3 + blocked.size()));
 
         members.simulation.runFor(Duration.ofSeconds(60));
 
         sent.assertCutOff(blocked);
-        members.simulation.heal(firewall);
+        firewall.clear();
         sent.await();
         members.await(
                 "the source has withdrawn the failures",
@@ -232,10 +256,11 @@ class OutboundTransferSimulationTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void aRecipientWithAFullDiskDoesNotKeepTheSendWaitingForABlockedOne(long seed) {
-        OutboundGroup members = group(seed, 20, 0);
+        Set<Integer> firewall = new TreeSet<>();
+        OutboundGroup members = groupWithFirewall(seed, firewall);
         List<Integer> leaves = leaves(members);
         members.node(leaves.get(1)).transfers().disk().limit(0);
-        members.simulation.partition(leaves.subList(0, 2), leaves.subList(2, 3));
+        firewall.add(leaves.get(2));
         Sent sent = Sent.to(members, leaves.get(0), leaves.subList(1, 3));
 
         members.simulation.runFor(Duration.ofSeconds(60));
@@ -248,13 +273,9 @@ class OutboundTransferSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void aRecipientFailsIfASourceThatOnlyDialsOutCannotConnectToIt(long seed) {
+    void aSendIsRelayedIfASourceThatOnlyDialsOutCannotConnectToItsRecipient(long seed) {
         OutboundGroup members = groupWithBlockedMember(seed);
-        Sent sent = Sent.to(members, 8, List.of(10));
-
-        members.simulation.runFor(Duration.ofSeconds(30));
-
-        sent.assertCutOff(List.of(10));
+        Sent.to(members, 8, List.of(10)).await();
     }
 
     @ParameterizedTest

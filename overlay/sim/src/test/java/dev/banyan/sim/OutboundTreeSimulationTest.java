@@ -178,20 +178,15 @@ class OutboundTreeSimulationTest {
 
     @ParameterizedTest
     @MethodSource("seeds")
-    void unreachableEdgesBeyondTheFanOutNoticeItAndTakeOutboundSlots(long seed) {
+    void unreachableEdgesBeyondTheFanOutTakeOutboundSlots(long seed) {
         OutboundGroup members = fullOfUnreachableEdges(seed);
 
         for (int index = 5; index <= 12; index++) {
             members.group.joinUnreachable(index, 0);
         }
 
-        members.awaitOneTree(Duration.ofMinutes(2));
+        members.awaitOneTree(Duration.ofSeconds(20));
         assertThat(members.loads().get(0)).as(members.rerun()).isEqualTo(8);
-        for (int index = 5; index <= 12; index++) {
-            assertThat(members.events)
-                    .as(members.rerun())
-                    .contains(new TreeEvent.FoundUnreachable(members.node(index).id()));
-        }
 
         members.group.join(13, 0);
         members.awaitOneTree(Duration.ofSeconds(10));

@@ -269,10 +269,12 @@ class StateSimulationTest {
         double idleBytes = bytesPerMemberAndSecond(group);
         long idle = messagesWithinFiveSeconds(group);
         assertThat(idle).as("with values").isLessThanOrEqualTo(calm + calm / 100);
-        // The first change also restores the full rate of heartbeats.
+        // The first change also wakes the links to the root. Both windows begin in the same phase of the others'
+        // heartbeats.
         group.put(members / 2, TABLE, value);
         group.simulation().runFor(Duration.ofSeconds(3));
         long active = messagesWithinFiveSeconds(group);
+        group.simulation().runFor(Duration.ofSeconds(1));
         group.put(members / 2, TABLE, value);
         long change = messagesWithinFiveSeconds(group) - active;
         assertThat(change).isLessThanOrEqualTo((long) (1.2 * members));

@@ -16,9 +16,9 @@ final class Improvement {
     private static final int MAX_SHIFT = 10;
 
     /** The members of a branch that start together find each other in these looks, before the interval begins to double. */
-private static final int PROMPT_LOOKS_BEHIND_NAT = 3;
+    private static final int PROMPT_LOOKS_BEHIND_NAT = 3;
 
-/** Each look opens connections, so a metered node stops after this many further ones. */
+    /** Each look opens connections, so a metered node stops after this many further ones. */
     private static final int METERED_LOOKS = 1;
 
     /** Three pings of an idle link. Until then, the delay from the root still includes the queues of starved nodes. */
@@ -58,7 +58,7 @@ private static final int PROMPT_LOOKS_BEHIND_NAT = 3;
     /** The parent is new: looks for a better one begin anew. */
     void beginAnew() {
         fruitless = parts.place.hasLocalParent() ? 0 : -PROMPT_LOOKS_BEHIND_NAT;
-idleLooks = 0;
+        idleLooks = 0;
         schedule();
         if (promised != null) {
             // Whoever took this node's old place needs an answer and a link before it leaves its own.
@@ -120,7 +120,8 @@ idleLooks = 0;
     }
 
     long intervalNanos() {
-        long interval = Backoff.doubled(context.settings.improveInterval().toNanos(), Math.max(0, Math.min(fruitless, MAX_SHIFT)));
+        long interval = Backoff.doubled(
+                context.settings.improveInterval().toNanos(), Math.max(0, Math.min(fruitless, MAX_SHIFT)));
         long most = Math.max(
                 context.settings.improveInterval().toNanos(),
                 context.settings.improveIntervalMax().toNanos());

@@ -1,5 +1,6 @@
 package dev.banyan.tree.actor;
 
+import dev.banyan.tree.protocol.Connectivity;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.TreeMessage;
 import java.lang.reflect.ParameterizedType;
@@ -32,7 +33,9 @@ final class Samples {
             return 123_456_789L;
         } else if (raw == float.class || raw == Float.class) {
             return 0.0625f;
-        } else if (raw == boolean.class) {
+        } else if (raw == Connectivity.class) {
+            return new Connectivity("203.0.113.7", true);
+        } else if (raw == boolean.class || raw == Boolean.class) {
             return true;
         } else if (raw == String.class) {
             return "127.0.0.1:40002";

@@ -26,7 +26,7 @@ final class LinkTimeout {
     private static final MemberState FAILED = new MemberState.Failed(
             "no connection to a member with the content for "
                     + TIMEOUT.toSeconds()
-                    + " s; open the link ports, correct banyan.link.advertised-host, or run unreachable nodes as edge nodes with banyan.link.inbound = off");
+                    + " s; open the link ports, correct banyan.link.advertised-host, or upgrade all nodes so that data can be relayed");
 
     private final long fileBytes;
     private final Set<NodeId> linked = new TreeSet<>();

@@ -30,8 +30,8 @@ class ContactsFileTest {
     void format1IsWrittenAndRead() throws IOException {
         assertThat(ContactsFile.write(SEEDS, new RememberedNetwork(CONTACTS, "")))
                 .isEqualTo(FORMAT_1);
-assertThat(read(FORMAT_1, SEEDS)).isEqualTo(CONTACTS);
-assertThat(read(FORMAT_1.replace("\n", "\r\n"), SEEDS)).isEqualTo(CONTACTS);
+        assertThat(read(FORMAT_1, SEEDS)).isEqualTo(CONTACTS);
+        assertThat(read(FORMAT_1.replace("\n", "\r\n"), SEEDS)).isEqualTo(CONTACTS);
     }
 
     @Test
@@ -41,7 +41,6 @@ assertThat(read(FORMAT_1.replace("\n", "\r\n"), SEEDS)).isEqualTo(CONTACTS);
 
         assertThat(text.replace("public address 203.0.113.7\n", "")).isEqualTo(FORMAT_1);
         assertThat(ContactsFile.read(text.lines().toList(), SEEDS)).isEqualTo(network);
-        
     }
 
     @Test

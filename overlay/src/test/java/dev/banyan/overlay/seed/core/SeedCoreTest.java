@@ -85,11 +85,8 @@ class SeedCoreTest {
     @Test
     void anAttachedMemberIsSilentUntilItHasLostItsParentForLong() {
         SeedCore core = edgeNode(List.of("s:1"), List.of());
-        core.treeChanged(
-                now,
-                GROUP,
-                new TreeEvent.ParentChanged(
-                        Optional.empty(), Optional.of(SEED), TreeEvent.Cause.JOINED, 0, 0, 0, Optional.empty()));
+        answer(core, 0, List.of(SEED));
+        attach(core, TreeEvent.Cause.JOINED);
         assertThat(core.nextWakeNanos()).isEqualTo(TreeProtocol.NEVER);
 
         requests.clear();
@@ -243,6 +240,13 @@ class SeedCoreTest {
                 DIRECT,
                 new SeedMessage.Introduction(
                         sequence, members, cluster.cores().subList(0, 1), Optional.of(observedHost), Optional.empty()));
+    }
+
+    private void attach(SeedCore core, TreeEvent.Cause cause) {
+        core.treeChanged(
+                now,
+                GROUP,
+                new TreeEvent.ParentChanged(Optional.empty(), Optional.of(SEED), cause, 0, 0, 0, Optional.empty()));
     }
 
     private void run(SeedCore core, int seconds) {

@@ -1,0 +1,111 @@
+package dev.banyan.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.banyan.overlay.bulk.coordinator.TransferOutcome;
+import dev.banyan.overlay.bulk.transfer.RecipientSet;
+import dev.banyan.overlay.bulk.transfer.TransferId;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** In a group with arbitrary firewalls, in which every node reaches a seed, any member can send to any other. */
+@Tag("long")
+class ReachabilitySimulationTest {
+    private static final long BYTES = 16L * BranchOffices.CHUNK;
+    private static final int SENDS = 6;
+
+    static LongStream seeds() {
+        return SimGroups.seeds(60);
+    }
+
+    /** Each direction of each pair is open by chance. The core nodes reach each other, and each edge node reaches at least one of them. */
+    private static SimReachability firewalls(SplittableRandom random, int cores, int size) {
+        double openShare = random.nextDouble();
+        boolean[][] open = new boolean[size][size];
+        for (int from = 0; from < size; from++) {
+            for (int to = 0; to < size; to++) {
+                open[from][to] = (from < cores && to < cores) || random.nextDouble() < openShare;
+            }
+            open[from][random.nextInt(cores)] = true;
+        }
+        for (int i = 0; i < size; i++) {
+            int f = i;
+            System.out.println("@@ cores " + cores + " n" + i + " reaches "
+                    + IntStream.range(0, size).filter(t -> open[f][t]).boxed().toList());
+        }
+        return (from, to) -> open[from][to];
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void everySendFinishes(long seed) {
+        SplittableRandom random = new SplittableRandom(seed);
+        int cores = 1 + random.nextInt(3);
+        int size = 6 + random.nextInt(15);
+        SimGroup group = SimGroups.withNice(seed, 4);
+        group.useEdgeNodes(IntStream.range(0, cores).boxed().toList());
+        group.restrict(firewalls(random, cores, size));
+        IntStream.range(0, size)
+                .forEach(index ->
+                        group.simulation().at(random.nextLong(2_000_000_000L), "start", () -> group.join(index, 0)));
+        group.observe((now, node, event) -> {
+            if (event instanceof dev.banyan.tree.protocol.TreeEvent.ParentChanged p)
+                System.out.println("@@ " + now / 1000000 + " " + node + " -> " + p.to() + " " + p.cause() + " pref "
+                        + group.node(node)
+                                .orElseThrow()
+                                .attachment()
+                                .self()
+                                .rank()
+                                .preference());
+        });
+        group.watchTraffic(new SimTraffic() {
+            public void chunk(dev.banyan.tree.protocol.NodeId a, dev.banyan.tree.protocol.NodeId b, int c) {}
+
+            public void message(
+                    dev.banyan.tree.protocol.NodeId to, dev.banyan.overlay.bulk.coordinator.TransferMessage m) {
+                if (group.node(to).orElseThrow().attachment().parent().isEmpty()
+                        && m instanceof dev.banyan.overlay.bulk.coordinator.TransferMessage.Reachability)
+                    System.out.println("@@ " + group.simulation().nowNanos() / 1000000 + " " + m);
+            }
+        });
+        group.simulation().runFor(Duration.ofSeconds(5));
+        SimGroups.becomesOneTree(group, Duration.ofMinutes(5));
+
+        for (int send = 0; send < SENDS; send++) {
+            int source = random.nextInt(size);
+            int target = (source + 1 + random.nextInt(size - 1)) % size;
+            boolean toAll = send % 3 == 2;
+            TransferId id = group.send(
+                    source,
+                    BYTES,
+                    BranchOffices.CHUNK,
+                    4,
+                    toAll ? RecipientSet.ALL : new RecipientSet(List.of(SimNames.name(target))));
+            long beganNanos = group.simulation().nowNanos();
+            SimNode sender = group.node(source).orElseThrow();
+            while (sender.transfers()
+                            .outcome(id)
+                            .filter(TransferOutcome::complete)
+                            .isEmpty()
+                    && group.simulation().nowNanos() - beganNanos
+                            < Duration.ofSeconds(50).toNanos()) {
+                group.simulation().runFor(Duration.ofMillis(100));
+            }
+            System.out.println("@@T " + toAll + " " + (group.simulation().nowNanos() - beganNanos) / 1_000_000_000L
+                    + " " + seed + " " + send + " " + beganNanos / 1_000_000_000L);
+            TransferOutcome outcome = sender.transfers().outcome(id).orElseThrow();
+            assertThat(outcome.unverified())
+                    .as("send %d from n%d; %s", send, source, SimGroups.rerun(group.simulation()))
+                    .isEmpty();
+            assertThat(outcome.verifiedCount())
+                    .as(SimGroups.rerun(group.simulation()))
+                    .isEqualTo(toAll ? size - 1 : 1);
+        }
+    }
+}
