@@ -261,6 +261,7 @@
                       <paths>
                         <path>${project.basedir}/src/deb/node.conf</path>
                         <path>${banyan.root}/conf/lan.conf</path>
+                        <path>${banyan.root}/conf/metered.conf</path>
                         <path>${banyan.root}/conf/wan.conf</path>
                       </paths>
                       <dst>/usr/share/banyan/defaults</dst>

@@ -97,8 +97,6 @@ class ReachabilitySimulationTest {
                             < Duration.ofSeconds(50).toNanos()) {
                 group.simulation().runFor(Duration.ofMillis(100));
             }
-            System.out.println("@@T " + toAll + " " + (group.simulation().nowNanos() - beganNanos) / 1_000_000_000L
-                    + " " + seed + " " + send + " " + beganNanos / 1_000_000_000L);
             TransferOutcome outcome = sender.transfers().outcome(id).orElseThrow();
             assertThat(outcome.unverified())
                     .as("send %d from n%d; %s", send, source, SimGroups.rerun(group.simulation()))

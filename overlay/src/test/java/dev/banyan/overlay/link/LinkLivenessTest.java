@@ -213,4 +213,12 @@ class LinkLivenessTest {
         liveness.due(0);
         assertThat(liveness.ponged(MS, OneWayDelay.receipt(0, 0))).isEmpty();
     }
+
+    @Test
+    void silenceThatASlowerRateAllowedDoesNotCloseTheLinkAtAFasterOne() {
+        liveness.pace(0, 25_000 * MS, 0);
+        liveness.pace(20_000 * MS, 1_000 * MS, 0);
+
+        assertThat(liveness.due(20_001 * MS)).doesNotContain(GIVE_UP, LinkLiveness.Action.SUSPECT);
+    }
 }

@@ -79,7 +79,12 @@ class PackagesTest {
         assertThat(PackageContent.of(PackageContent.debian(), "data").items().keySet())
                 .as("dpkg neither replaces the configuration nor asks about it")
                 .noneMatch(path -> path.startsWith("/etc/banyan/"))
-                .contains("/etc/banyan", DEFAULTS + "lan.conf", DEFAULTS + "node.conf", DEFAULTS + "wan.conf");
+                .contains(
+                        "/etc/banyan",
+                        DEFAULTS + "lan.conf",
+                        DEFAULTS + "metered.conf",
+                        DEFAULTS + "node.conf",
+                        DEFAULTS + "wan.conf");
         for (String script : List.of("postinst", "prerm", "postrm")) {
             assertThat(control.get("/" + script).permissions()).as(script).isEqualTo("755");
         }

@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** The files in conf/ are what a node takes, and every key in them is explained. */
 class ConfigFilesTest {
     private static final Path CONF = Repository.ROOT.resolve("conf");
-    private static final List<String> PRESETS = List.of("lan.conf", "wan.conf");
+    private static final List<String> PRESETS = List.of("lan.conf", "metered.conf", "wan.conf");
 
     @TempDir
     Path directory;
@@ -105,6 +105,7 @@ class ConfigFilesTest {
                         "node-1.conf",
                         "node-2.conf",
                         "node-3.conf",
+                        "metered.conf",
                         "node.conf.template",
                         "wan.conf");
     }

@@ -140,8 +140,7 @@ public final class Events {
         String full = "the members that responded (" + stalled.fullMembers() + ") have no free slot";
         return stalled.node().isDialable()
                 ? start + full
-                        + ", and their children do not respond; set banyan.link.inbound = off on every edge node that"
-                        + " cannot accept connections"
+                        + ", and their children do not respond; open the link ports of those children, or raise banyan.tree.attach.outbound-slots (nat-slots if this node is behind NAT) on the members that responded"
                 : start + full
                         + " for nodes with banyan.link.inbound = off; raise banyan.tree.attach.outbound-slots on the"
                         + " members that accept connections, or add such members";

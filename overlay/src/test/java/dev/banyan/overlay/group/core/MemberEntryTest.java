@@ -40,4 +40,12 @@ class MemberEntryTest {
     void fieldsOfLaterVersionsAreSkipped() {
         assertThat(decode("7 h:1 h:2 5 - 0.2.0 two more")).isEqualTo(ENTRY);
     }
+
+    @Test
+    void theConnectivityFollowsTheFieldsThatEarlierReleasesRead() {
+        MemberEntry entry = ENTRY.with(SITE, new Connectivity("2001:db8::7", true));
+
+        assertThat(entry.encode().bytes()).asString(UTF_8).isEqualTo("7 h:1 h:2 5 Leu+west 0.2.0 2001:db8::7 metered");
+        assertThat(MemberEntry.decode("a", entry.encode())).contains(entry);
+    }
 }

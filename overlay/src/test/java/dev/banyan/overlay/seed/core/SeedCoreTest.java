@@ -30,6 +30,7 @@ class SeedCoreTest {
     private final List<String> warnings = new ArrayList<>();
     private final List<List<SeedAddress>> saved = new ArrayList<>();
     private final Cluster cluster = new Cluster();
+    private final List<SeedMessage.Check> checks = new ArrayList<>();
     private final List<NodeId> dialledBack = new ArrayList<>();
     private final List<String> publicAddresses = new ArrayList<>();
     private String observedHost = DIRECT.localHost();
@@ -224,6 +225,79 @@ class SeedCoreTest {
         assertThat(saved.get(3)).hasSize(32).doesNotContain(SeedAddress.of("e0", "host:0"));
     }
 
+    @Test
+    void aNodeWhoseAddressIsNotTranslatedNeedsNoTest() {
+        answer(edgeNode(List.of("s:1"), List.of()), 0, List.of(SEED));
+
+        assertThat(responses).isEmpty();
+        assertThat(introductions).containsExactly(List.of(SEED));
+    }
+
+    private SeedCore translatedNode() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        observedHost = "203.0.113.7";
+        answer(core, 0, List.of(SEED));
+        assertThat(responses).containsExactly(new SeedMessage.DialBack());
+        assertThat(introductions).isEmpty();
+        return core;
+    }
+
+    @Test
+    void aTranslatedNodeThatTheSeedReachesIsNotBehindNat() {
+        SeedCore core = translatedNode();
+        core.dialledBack(now, SEED);
+
+        assertThat(introductions).containsExactly(List.of(SEED));
+        assertThat(publicAddresses).isEmpty();
+    }
+
+    @Test
+    void aNodeLearnsThatItIsBehindNatBeforeItsGroupStarts() {
+        SeedCore core = translatedNode();
+        core.dialledBack(now, edge(9));
+        run(core, 2);
+
+        assertThat(publicAddresses).containsExactly("203.0.113.7");
+        assertThat(introductions).containsExactly(List.of(SEED));
+    }
+
+    @Test
+    void aLateConnectionCorrectsTheResult() {
+        SeedCore core = translatedNode();
+        run(core, 2);
+        core.dialledBack(now, SEED);
+
+        assertThat(publicAddresses).containsExactly("203.0.113.7", "");
+    }
+
+    @Test
+    void aNodeBehindNatLearnsItsNewAddressAfterLosingItsParent() {
+        SeedCore core = translatedNode();
+        run(core, 2);
+        attach(core, TreeEvent.Cause.PARENT_LOST);
+        run(core, 4);
+        core.received(
+                now,
+                SEED,
+                DIRECT,
+                new SeedMessage.Introduction(
+                        checks.get(0).sequence(), List.of(), List.of(), Optional.of("203.0.113.8"), Optional.empty()));
+        run(core, 2);
+
+        assertThat(publicAddresses).containsExactly("203.0.113.7", "203.0.113.8");
+    }
+
+    @Test
+    void aSeedDialsBackOnlyTheEdgeNodeThatAsked() {
+        SeedCore seed = coreNode();
+        for (NodeId sender : List.of(edge(1), NodeId.outbound("runner", 1), SEED)) {
+            seed.received(now, sender, DIRECT, new SeedMessage.DialBack());
+        }
+
+        assertThat(dialledBack).containsExactly(edge(1));
+        assertThat(responses).isEmpty();
+    }
+
     private static NodeId edge(int number) {
         return NodeId.edge("e" + number, 1, "host:" + number);
     }
@@ -283,7 +357,11 @@ class SeedCoreTest {
 
             @Override
             public void ask(SeedAddress seed, SeedMessage message) {
-                requests.add(new Request(now, seed, (SeedMessage.Introduce) message));
+                if (message instanceof SeedMessage.Check check) {
+                    checks.add(check);
+                } else {
+                    requests.add(new Request(now, seed, (SeedMessage.Introduce) message));
+                }
             }
 
             @Override
