@@ -5,6 +5,7 @@ import dev.banyan.overlay.bulk.TransferRunner;
 import dev.banyan.overlay.bulk.coordinator.CoordinatorEffect;
 import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.release.Releases;
@@ -48,7 +49,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
             Supplier<? extends FetchHandler> fetches,
             PatchHandler patches) {
         return header.isRelayedOnlyBy(wiring.self())
-                ? new RelayHandler(wiring.settings().spool())
+                ? new RelayHandler(header.id(), wiring.settings().spool(), wiring.history())
                 : header.kind().accept(new KindHandlers(header, wiring, storage, releases, fetches, patches));
     }
 
@@ -58,7 +59,7 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
     }
 
     /** For an extra relay: it stores nothing under a name, runs no hook, and does not list the transfer. */
-    private record RelayHandler(SpoolSettings spool) implements KindHandler {
+    private record RelayHandler(TransferId id, SpoolSettings spool, TransferHistory history) implements KindHandler {
         @Override
         public TransferRunner createRunner(Start start) {
             return start.core().header().bytesMin() > spool.bytesMax()
@@ -70,7 +71,9 @@ final class KindHandlers implements TransferKind.Visitor<KindHandler> {
         }
 
         @Override
-        public void record(boolean isSource) {}
+        public void record(boolean isSource) {
+            history.relayStarted(id);
+        }
     }
 
     @Override

@@ -52,6 +52,9 @@ public final class TransferHistory {
     /** Running downloads of unknown length; at most one for each download thread. */
     private final Map<TransferId, Supplier<TransferStatus>> unannounced = new LinkedHashMap<>();
 
+    /** The transfers of which this node is only an extra relay, oldest first; at most {@link #endedMax}. They are not listed. */
+    private final Map<TransferId, Optional<TransferSnapshot>> relayed = new LinkedHashMap<>();
+
     private final OutcomeCounter outcomes = new OutcomeCounter();
     private final TransferActivity activity;
     private final TransferTraces traces;
@@ -141,22 +144,24 @@ public final class TransferHistory {
                 .orElse(List.of());
     }
 
-    /** The payload that this node has received of a transfer, by the name of the sender; empty if the transfer is not listed here. */
+    /** The payload that this node has received of a transfer, by the name of the sender; empty unless it lists or has relayed the transfer. */
     public synchronized SortedMap<String, TransferSnapshot.Received> receivedByPeer(TransferId id) {
         SortedMap<String, TransferSnapshot.Received> received = new TreeMap<>();
-        Optional.ofNullable(entries.get(id))
-                .flatMap(TransferEntry::snapshot)
+        snapshotOf(id)
                 .ifPresent(snapshot -> snapshot.receivedPerPeer()
                         .forEach((peer, bytes) -> received.merge(peer.name(), bytes, TransferSnapshot.Received::plus)));
         return received;
     }
 
-    /** The payload of a transfer that this node has sent to members in other sites; empty if the transfer is not listed here. */
+    /** The payload of a transfer that this node has sent to members in other sites; empty unless it lists or has relayed the transfer. */
     public synchronized Map<NodeId, TransferSnapshot.Exported> exportedByPeer(TransferId id) {
+        return snapshotOf(id).map(TransferSnapshot::exportedPerPeer).orElse(Map.of());
+    }
+
+    private Optional<TransferSnapshot> snapshotOf(TransferId id) {
         return Optional.ofNullable(entries.get(id))
                 .flatMap(TransferEntry::snapshot)
-                .map(TransferSnapshot::exportedPerPeer)
-                .orElse(Map.of());
+                .or(() -> relayed.getOrDefault(id, Optional.empty()));
     }
 
     /** See {@link dev.banyan.overlay.Group#savings}. */
@@ -201,6 +206,14 @@ public final class TransferHistory {
         forgetEnded();
     }
 
+    /** This node has become an extra relay of a transfer. Only its traffic is recorded. */
+    synchronized void relayStarted(TransferId id) {
+        relayed.putIfAbsent(id, Optional.empty());
+        if (relayed.size() > endedMax) {
+            relayed.remove(relayed.keySet().iterator().next());
+        }
+    }
+
     private void forgetEnded() {
         long ended = entries.values().stream().filter(TransferEntry::isOver).count();
         var oldestFirst = entries.values().iterator();
@@ -215,6 +228,7 @@ public final class TransferHistory {
 
     synchronized void snapshot(TransferId id, TransferSnapshot snapshot) {
         change(id, entry -> entry.with(snapshot));
+        relayed.replace(id, Optional.of(snapshot));
         traces.advanced(id, snapshot);
     }
 
