@@ -164,6 +164,11 @@ final class LinkRuntime {
         return emulation.isPartitioned(nodeName, identity.node().name());
     }
 
+    /** See {@link EmulatedNetwork#natAddress}. */
+    Optional<String> emulatedNatAddress(String nodeName) {
+        return emulation.natAddress(nodeName, identity.node().name());
+    }
+
     /** Emulated round trip that a dial to a node costs before its first frame. */
     long dialNanos(String nodeName) {
         return emulation.oneWayNanos(identity.node().name(), nodeName) + delayFromNanos(nodeName);

@@ -409,6 +409,12 @@ public final class LinkService implements AutoCloseable {
                     LinkReason.BAD_HANDSHAKE,
                     "the handshake message to " + peer + " has " + helloBytes + " bytes; at most "
                             + FrameRules.HELLO_LIMIT + " are allowed: use shorter names");
+        } else if (runtime.emulatedNatAddress(peer.name()).isPresent()) {
+            later(
+                    loop,
+                    listener,
+                    LinkReason.CONNECT_FAILED,
+                    "cannot connect to " + peer + ": it is behind emulated NAT");
         } else if (!runtime.enter()) {
             later(
                     loop,

@@ -201,7 +201,8 @@ final class OpenLink implements Link, Stage {
 
     @Override
     public String remoteHost() {
-        return hostOf(connection.channel().remoteAddress());
+        return runtime.emulatedNatAddress(peer().name())
+                .orElseGet(() -> hostOf(connection.channel().remoteAddress()));
     }
 
     private static String hostOf(@Nullable SocketAddress address) {

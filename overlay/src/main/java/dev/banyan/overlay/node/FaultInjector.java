@@ -6,6 +6,7 @@ import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiPredicate;
 import org.apache.pekko.actor.Address;
 import org.apache.pekko.actor.ExtendedActorSystem;
@@ -18,6 +19,8 @@ import org.apache.pekko.remote.transport.ThrottlerTransportAdapter;
 public final class FaultInjector {
     /** The current ActorSystem of each core node. Its lock orders the changes. */
     private final Map<String, ActorSystem<?>> cores = new TreeMap<>();
+
+    private final Map<String, String> publicAddresses = new ConcurrentHashMap<>();
 
     private volatile BiPredicate<String, String> separated = (one, other) -> false;
 
@@ -47,6 +50,14 @@ public final class FaultInjector {
             this.separated = separated;
             cutControlChannels();
         }
+    }
+
+    /**
+     * Puts an edge node that has yet to start behind a NAT router. Only nodes with the same public address can dial it; other dials fail at
+     * once.
+     */
+    public void placeBehindNat(String nodeName, String publicAddress) {
+        publicAddresses.put(nodeName, publicAddress);
     }
 
     /** Ends the partition. */
@@ -85,7 +96,7 @@ public final class FaultInjector {
                                 : ThrottlerTransportAdapter.unthrottledThrottleMode()));
     }
 
-    /** Adds the partition to a node's configured delays and rates. */
+    /** Adds the partition and the NAT routers to a node's configured delays and rates. */
     private final class Network implements EmulatedNetwork {
         private final EmulatedNetwork configured;
 
@@ -106,6 +117,12 @@ public final class FaultInjector {
         @Override
         public boolean isPartitioned(String fromNodeName, String toNodeName) {
             return separated.test(fromNodeName, toNodeName);
+        }
+
+        @Override
+        public Optional<String> natAddress(String nodeName, String observerNodeName) {
+            return Optional.ofNullable(publicAddresses.get(nodeName))
+                    .filter(address -> !address.equals(publicAddresses.get(observerNodeName)));
         }
     }
 }

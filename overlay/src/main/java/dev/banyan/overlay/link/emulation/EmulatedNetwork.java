@@ -1,5 +1,7 @@
 package dev.banyan.overlay.link.emulation;
 
+import java.util.Optional;
+
 /**
  * Makes links on one machine behave as if their nodes were far apart: for tests and demonstrations, and to be labelled
  * "emulated" wherever its effect is shown. Called from event loops; must not block. Delays and rates never change.
@@ -27,5 +29,13 @@ public interface EmulatedNetwork {
     /** Whether a partition currently separates two nodes. Data sent during a partition arrives when it ends, as with TCP. */
     default boolean isPartitioned(String fromNodeName, String toNodeName) {
         return false;
+    }
+
+    /**
+     * The public address of the NAT router that hides a node from another one; empty if there is none between them. The other node cannot
+     * dial it, and sees its connections come from that address.
+     */
+    default Optional<String> natAddress(String nodeName, String observerNodeName) {
+        return Optional.empty();
     }
 }
