@@ -353,6 +353,13 @@ public final class GroupSession<F extends GroupFeatures> {
         return view().thenApply(view -> TreeSnapshots.of(name, host.self(), view));
     }
 
+    /** See {@link dev.banyan.overlay.group.core.GroupCore#unreachablePeers}. */
+    public CompletionStage<List<NodeId>> unreachablePeers() {
+        return loop.<List<NodeId>>ask(answer -> answer.complete(
+                        loop.core().unreachablePeers(host.nanoClock().getAsLong())))
+                .orTimeout(ControlSystem.ASK_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
     /** Why this node has its position in the tree. */
     public LastPlacement lastPlacement() {
         return lastPlacement;

@@ -193,6 +193,16 @@ public final class GroupMember implements Group {
                         member.isDialable() && !connectivityOf(member).isBehindNat());
     }
 
+    /** The sorted names of the current members that this node could not dial for a transfer in the last hour. */
+    public CompletionStage<List<String>> unreachablePeers() {
+        return Callbacks.handOver(features.session().unreachablePeers())
+                .thenApply(peers -> peers.stream()
+                        .filter(peer -> memberIds().contains(peer))
+                        .map(NodeId::name)
+                        .sorted()
+                        .toList());
+    }
+
     /** See {@link MemberList#versions}. */
     public Map<String, String> memberVersions() {
         return features.members.versions();

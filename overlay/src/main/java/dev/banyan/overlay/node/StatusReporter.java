@@ -86,12 +86,19 @@ final class StatusReporter {
         CompletableFuture<TreeSnapshot> tree = group.tree().toCompletableFuture();
         CompletableFuture<TopicStats> topics = group.topicStats().toCompletableFuture();
         CompletableFuture<List<NodeStatus.Disk>> space = disks.look().toCompletableFuture();
-        return CompletableFuture.allOf(cluster, tree, topics, space)
-                .thenApply(all -> status(group, cluster.join(), tree.join(), topics.join(), space.join()));
+        CompletableFuture<List<String>> peers = group.unreachablePeers().toCompletableFuture();
+        return CompletableFuture.allOf(cluster, tree, topics, space, peers)
+                .thenApply(
+                        all -> status(group, cluster.join(), tree.join(), topics.join(), space.join(), peers.join()));
     }
 
     private NodeStatus status(
-            GroupMember group, ClusterView cluster, TreeSnapshot tree, TopicStats topics, List<NodeStatus.Disk> space) {
+            GroupMember group,
+            ClusterView cluster,
+            TreeSnapshot tree,
+            TopicStats topics,
+            List<NodeStatus.Disk> space,
+            List<String> unreachablePeers) {
         List<TransferStatus> transfers = group.transfers();
         List<TransferStatus.State> states =
                 transfers.stream().map(TransferStatus::state).toList();
@@ -126,7 +133,8 @@ final class StatusReporter {
                 (node.id().isEdge() ? NodeRole.EDGE : NodeRole.CORE).text(),
                 countByRole(group.roles().values()),
                 site(group),
-                group.deploymentSummary());
+                group.deploymentSummary(),
+                unreachablePeers);
     }
 
     private NodeStatus.SiteStatus site(GroupMember group) {

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param groupMembers the number of known members of the group by role, including this node; null from an older node
  * @param site null from an older node
  * @param deployments those that the node follows, by name; null from an older node
+ * @param unreachablePeers the members that the node could not dial for a transfer in the last hour, sorted; null from an older node
  */
 public record NodeStatus(
         String name,
@@ -52,7 +53,8 @@ public record NodeStatus(
         @Nullable String role,
         @Nullable SortedMap<String, Integer> groupMembers,
         @Nullable SiteStatus site,
-        @Nullable List<Deployment> deployments) {
+        @Nullable List<Deployment> deployments,
+        @Nullable List<String> unreachablePeers) {
     public NodeStatus {
         slow = List.copyOf(slow);
     }

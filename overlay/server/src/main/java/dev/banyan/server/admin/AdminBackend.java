@@ -11,6 +11,7 @@ import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
@@ -55,6 +56,9 @@ public interface AdminBackend {
 
     /** Returns the sites of the group's members, by name; an empty string for none. */
     Map<String, String> sites();
+
+    /** Returns the reachability of the group's members, by name and without their relays. */
+    Map<String, Reachability> reachability();
 
     /** Returns the limit on transfers into and out of the node's site, in bits per second; 0 for none. */
     long crossSiteLimit();

@@ -21,6 +21,7 @@ import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
@@ -98,6 +99,11 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public void crossSiteLimit(long bitsPerSecond) {
         node.crossSiteLimit(bitsPerSecond);
+    }
+
+    @Override
+    public Map<String, Reachability> reachability() {
+        return TreeReports.reachability(group);
     }
 
     @Override

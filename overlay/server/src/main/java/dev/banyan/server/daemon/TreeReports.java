@@ -4,6 +4,7 @@ import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.TreeSurvey;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.status.JsonNumbers;
+import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.TreeReport;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -23,18 +24,27 @@ final class TreeReports {
         return group.survey().thenApply(survey -> report(group, survey));
     }
 
+    /** Returns the reachability of the members by name, without their relays. Queries nobody. */
+    static Map<String, Reachability> reachability(GroupMember group) {
+        Map<String, Reachability> byName = new TreeMap<>();
+        group.memberIds().forEach(id -> byName.put(id.name(), Reachability.of(id, group.connectivityOf(id))));
+        return byName;
+    }
+
     private static TreeReport report(GroupMember group, TreeSurvey survey) {
         Map<String, TreeSurvey.Member> members = new TreeMap<>();
         survey.members().forEach(member -> members.put(member.name(), member));
         List<TreeReport.Node> nodes = new ArrayList<>();
         Map<String, NodeRole> roles = group.roles();
         Map<String, String> sites = group.sites();
+        Map<String, Reachability> reachability = reachability(group);
         survey.members()
                 .forEach(member -> nodes.add(nodeOf(
                         member,
                         depth(member, members),
                         roles.get(member.name()),
-                        sites.getOrDefault(member.name(), ""))));
+                        sites.getOrDefault(member.name(), ""),
+                        withRelay(member, members, reachability))));
         nodes.sort(Comparator.comparing((TreeReport.Node n) -> n.depth() < 0)
                 .thenComparing(TreeReport.Node::depth)
                 .thenComparing(TreeReport.Node::name));
@@ -44,6 +54,25 @@ final class TreeReports {
                 .map(member -> new TreeReport.Lost(member.name(), member.since()))
                 .toList();
         return new TreeReport(survey.group(), survey.root().orElse(null), nodes, survey.silent(), gone);
+    }
+
+    private static @Nullable Reachability withRelay(
+            TreeSurvey.Member member, Map<String, TreeSurvey.Member> members, Map<String, Reachability> reachability) {
+        Reachability own = reachability.get(member.name());
+        if (own == null || !own.needsRelay()) {
+            return own;
+        }
+        TreeSurvey.Member at = member;
+        // The responses are from different moments, so the parents can form a cycle.
+        for (int step = 0; step < members.size() && at != null && at.parent().isPresent(); step++) {
+            String parent = at.parent().get();
+            Reachability above = reachability.get(parent);
+            if (above != null && !above.needsRelay()) {
+                return own.through(parent);
+            }
+            at = members.get(parent);
+        }
+        return own;
     }
 
     /** Counts the links up to an attached root; -1 if the ancestors lead to none. */
@@ -61,7 +90,12 @@ final class TreeReports {
         return -1;
     }
 
-    private static TreeReport.Node nodeOf(TreeSurvey.Member member, int depth, @Nullable NodeRole role, String site) {
+    private static TreeReport.Node nodeOf(
+            TreeSurvey.Member member,
+            int depth,
+            @Nullable NodeRole role,
+            String site,
+            @Nullable Reachability reachability) {
         List<TreeReport.Link> links = member.neighbours().stream()
                 .map(n -> new TreeReport.Link(
                         n.name(),
@@ -88,6 +122,7 @@ final class TreeReports {
                 member.fanOut(),
                 links,
                 role == null ? null : role.text(),
-                site.isEmpty() ? null : site);
+                site.isEmpty() ? null : site,
+                reachability);
     }
 }

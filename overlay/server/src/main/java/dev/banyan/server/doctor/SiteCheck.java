@@ -22,6 +22,8 @@ public final class SiteCheck {
         SortedMap<String, List<MemberLine>> sites = new TreeMap<>();
         members.stream()
                 .filter(member -> !Boolean.FALSE.equals(member.labelsKnown()))
+                // These sites need no labels, and are no reason to label the other members.
+                .filter(member -> !member.hasNatSite())
                 .forEach(member -> sites.computeIfAbsent(
                                 Objects.requireNonNullElse(member.site(), ""), absent -> new ArrayList<>())
                         .add(member));
@@ -44,7 +46,7 @@ public final class SiteCheck {
                                 CHECK,
                                 false,
                                 "all " + inSite.size() + " members of site " + site
-                                        + " only dial out, so each receives its own copy from another site; let one of them accept links (banyan.link.inbound = on)"));
+                                        + " only dial out, so each receives its own copy from another site; remove banyan.link.inbound = off from their configuration, since nodes behind NAT do not need it"));
             }
         });
         return findings;

@@ -4,10 +4,14 @@ import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.tree.protocol.Site;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param role {@code core} or {@code edge}; null from an older node, whose members are all core nodes
  * @param site null if the member has none, or the node does not know it
  * @param version the version of Banyan that it runs; null if the node does not know it, and from an older node
+ * @param reachability null from an older node
  */
 public record MemberLine(
         String name,
@@ -35,7 +40,8 @@ public record MemberLine(
         @Nullable Boolean labelsKnown,
         @Nullable String role,
         @Nullable String site,
-        @Nullable String version) {
+        @Nullable String version,
+        @Nullable Reachability reachability) {
     private static final double MILLI_NANOS = 1e6;
 
     public MemberLine {
@@ -49,7 +55,8 @@ public record MemberLine(
             boolean labelsKnown,
             @Nullable NodeRole role,
             @Nullable String site,
-            @Nullable String version) {
+            @Nullable String version,
+            @Nullable Reachability reachability) {
         long seconds = Math.max(0, Duration.between(member.since(), now).toSeconds());
         return new MemberLine(
                 member.name(),
@@ -61,7 +68,50 @@ public record MemberLine(
                 labelsKnown,
                 role == null ? null : role.text(),
                 site == null || site.isEmpty() ? null : site,
-                version);
+                version,
+                reachability);
+    }
+
+    /** Whether members on other networks are known to be unable to connect to this one. */
+    public boolean needsRelay() {
+        return reachability != null && reachability.needsRelay();
+    }
+
+    /** Whether its site was inferred from its public address. */
+    public boolean hasNatSite() {
+        return needsRelay() && site != null && new Site(site, true).isNatSite();
+    }
+
+    /** Fills in the members' relays from a report of their tree. */
+    public static List<MemberLine> withRelaysFrom(TreeReport tree, List<MemberLine> members) {
+        Map<String, String> relays = new HashMap<>();
+        for (TreeReport.Node node : tree.nodes()) {
+            Optional.ofNullable(node.reachability())
+                    .map(Reachability::relay)
+                    .ifPresent(relay -> relays.put(node.name(), relay));
+        }
+        return members.stream()
+                .map(member -> member.withRelay(relays.get(member.name())))
+                .toList();
+    }
+
+    private MemberLine withRelay(@Nullable String relay) {
+        return reachability == null ? this : with(version, reachability.through(relay));
+    }
+
+    private MemberLine with(@Nullable String newVersion, @Nullable Reachability newReachability) {
+        return new MemberLine(
+                name,
+                address,
+                runsSeconds,
+                labels,
+                rttMillis,
+                rttEstimated,
+                labelsKnown,
+                role,
+                site,
+                newVersion,
+                newReachability);
     }
 
     /** Whether the version of every member is known. */
@@ -83,17 +133,7 @@ public record MemberLine(
                         && peer.name().equals(name)
                         && peer.address().equals(address))
                 .findFirst()
-                .map(peer -> new MemberLine(
-                        name,
-                        address,
-                        runsSeconds,
-                        labels,
-                        rttMillis,
-                        rttEstimated,
-                        labelsKnown,
-                        role,
-                        site,
-                        peer.version()))
+                .map(peer -> with(peer.version(), reachability))
                 .orElse(this);
     }
 }

@@ -41,6 +41,7 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
      * @param links the parent, then the children by name
      * @param role {@code core} or {@code edge}; null from an older node, and for a member that has just joined
      * @param site null if the member has none, or the node does not know it
+     * @param reachability null from an older node, and for a member that has just joined
      */
     public record Node(
             String name,
@@ -53,7 +54,8 @@ public record TreeReport(String group, @Nullable String root, List<Node> nodes, 
             int fanOut,
             List<Link> links,
             @Nullable String role,
-            @Nullable String site) {
+            @Nullable String site,
+            @Nullable Reachability reachability) {
         public Node {
             children = List.copyOf(children);
             links = List.copyOf(links);

@@ -6,6 +6,7 @@ import dev.banyan.overlay.StateTable;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.ValueLine;
 import dev.banyan.server.admin.request.PutValueRequest;
 import dev.banyan.server.admin.request.RequestReader;
@@ -48,6 +49,7 @@ final class StateRoutes extends AllDirectives {
             Map<String, NodeRole> roles = backend.roles();
             Map<String, String> sites = backend.sites();
             Map<String, String> versions = backend.memberVersions();
+            Map<String, Reachability> reachability = backend.reachability();
             List<MemberLine> members = backend.groupMembers().stream()
                     .map(member -> MemberLine.of(
                             member,
@@ -56,7 +58,8 @@ final class StateRoutes extends AllDirectives {
                             labelled.contains(member.name()),
                             roles.get(member.name()),
                             sites.get(member.name()),
-                            versions.get(member.name())))
+                            versions.get(member.name()),
+                            reachability.get(member.name())))
                     .toList();
             return onSuccess(
                     withClusterVersions(members),

@@ -112,6 +112,17 @@ public final class AdminClient {
         return connection.get("/v1/members", Members.class).members();
     }
 
+    /** Fills in the members' relays, which stay unknown if the tree cannot be queried. Makes no request if none needs a relay. */
+    public List<MemberLine> withRelays(List<MemberLine> members) {
+        try {
+            return members.stream().anyMatch(MemberLine::needsRelay)
+                    ? MemberLine.withRelaysFrom(tree(), members)
+                    : members;
+        } catch (CommandFailedException e) {
+            return members;
+        }
+    }
+
     /** Returns the topics that have publishers or subscribers, as far as the node knows. */
     public List<TopicReport> knownTopics() {
         return connection.get("/v1/topics", KnownTopics.class).topics();

@@ -15,11 +15,14 @@ import dev.banyan.server.doctor.CongestionCheck;
 import dev.banyan.server.doctor.Doctor;
 import dev.banyan.server.doctor.Finding;
 import dev.banyan.server.doctor.MemberVersions;
+import dev.banyan.server.doctor.ReachabilityCheck;
 import dev.banyan.server.doctor.ServiceCheck;
 import dev.banyan.server.doctor.SiteCheck;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -32,12 +35,16 @@ import picocli.CommandLine.Option;
         description = {
             "Diagnose problems with a node and suggest fixes.",
             "Checks the configuration, addresses, ports, directories, disks, file owners, the systemd service, certificates, deployments, clock and"
-                    + " connectivity to the seed nodes. The node does not have to be running. If it is, a note"
-                    + " reports members that run different versions of Banyan.",
+                    + " connectivity to the seed nodes. The node does not have to be running. If it is, notes"
+                    + " report whether it is behind NAT, which of its traffic is relayed, and members that run different"
+                    + " versions of Banyan.",
             "Run it on the node's machine as the node's user or root. The exit code is 1 if a problem is found."
         },
         footer = {"banyan doctor", "sudo -u banyan banyan doctor --node /etc/banyan/node.conf"})
 public final class DoctorCommand implements Callable<Integer>, OwnLogging {
+    /** Healthy nodes get these notes, and scripts look for the line "no problems found". */
+    private static final Set<String> ROUTINE_CHECKS = Set.of(CongestionCheck.NAME, ReachabilityCheck.NAME);
+
     private final Console console;
 
     @Option(names = "--json", description = "Print the result as a JSON object.")
@@ -72,8 +79,7 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
             report.findings()
                     .forEach(finding -> console.print((finding.problem() ? "PROBLEM " : "note ") + finding.check()
                             + ": " + finding.text().replaceAll("\\s*\\R\\s*", " ")));
-            // Most hosts get this note by default, and scripts look for the line below.
-            if (report.findings().stream().allMatch(finding -> finding.check().equals(CongestionCheck.NAME))) {
+            if (report.findings().stream().allMatch(finding -> ROUTINE_CHECKS.contains(finding.check()))) {
                 console.print("no problems found; the node is " + (report.running() ? "running" : "not running"));
             }
         }
@@ -117,6 +123,12 @@ public final class DoctorCommand implements Callable<Integer>, OwnLogging {
             return List.of(new Finding("node", hasSite, "the members were not checked: " + e.getMessage()));
         }
         List<Finding> findings = new ArrayList<>(hasSite ? SiteCheck.examine(members) : List.of());
+        boolean isRelayed =
+                members.stream().anyMatch(member -> member.name().equals(status.name()) && member.needsRelay());
+        findings.addAll(ReachabilityCheck.examine(
+                status.name(),
+                isRelayed ? node.client().withRelays(members) : members,
+                Objects.requireNonNullElse(status.unreachablePeers(), List.of())));
         findings.addAll(new MemberVersions(members).findings());
         return findings;
     }

@@ -3,6 +3,7 @@ package dev.banyan.server.cli.inspect;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.Selector;
 import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
@@ -39,6 +40,9 @@ import picocli.CommandLine.Spec;
             "A group with edge nodes also has a column for each member's role (banyan.role), and a group with sites one for its site. A large group is"
                     + " summarized on stderr, and a terminal shows only its first 50 members, core nodes first. The"
                     + " exit code is 1 if no member matches the filters.",
+            "If a member is behind NAT, only dials out or is metered, a column shows each member's reachability: direct,"
+                    + " nat or outbound. The public address follows nat, unless the name of the site has it. 'via' names the member that relays its traffic from"
+                    + " other networks.",
             "While the members run different versions of Banyan, a last column shows each member's version, or - if"
                     + " it is unknown. The JSON output always has the field 'version'."
         },
@@ -117,7 +121,7 @@ public final class MembersCommand implements Runnable {
 
     /** A node of version 0.1.0 reports versions only in its status. */
     private static List<MemberLine> members(AdminClient client) {
-        List<MemberLine> members = client.members();
+        List<MemberLine> members = client.withRelays(client.members());
         try {
             return MemberLine.haveVersions(members)
                     ? members
@@ -147,6 +151,10 @@ public final class MembersCommand implements Runnable {
 
     private void print(List<MemberLine> members, List<MemberLine> matching) {
         boolean hasEdges = members.stream().anyMatch(member -> roleOf(member).equals(NodeRole.EDGE.text()));
+        boolean showsReachability = members.stream()
+                .map(MemberLine::reachability)
+                .anyMatch(
+                        reachability -> reachability != null && (reachability.needsRelay() || reachability.metered()));
         if (members.size() > Listing.ROWS_MAX) {
             console.note((matching.size() < members.size() ? matching.size() + " of " : "") + members.size()
                     + " members: "
@@ -165,6 +173,7 @@ public final class MembersCommand implements Runnable {
                 .name("member")
                 .text("role", 1)
                 .text("site", 1)
+                .text("reachability", 1)
                 .text("address", 2)
                 .figure("uptime", 2)
                 .figure("round trip", 2)
@@ -175,6 +184,7 @@ public final class MembersCommand implements Runnable {
                     member.name(),
                     hasEdges ? roleOf(member) : "",
                     Objects.requireNonNullElse(member.site(), ""),
+                    showsReachability ? reachability(member) : "",
                     member.address(),
                     Format.duration(Duration.ofSeconds(member.runsSeconds())),
                     roundTrip(member),
@@ -190,6 +200,19 @@ public final class MembersCommand implements Runnable {
 
     private static String roleOf(MemberLine member) {
         return Objects.requireNonNullElse(member.role(), NodeRole.CORE.text());
+    }
+
+    private static String reachability(MemberLine member) {
+        Reachability reachability = member.reachability();
+        if (reachability == null) {
+            return "-";
+        }
+        String address = reachability.publicAddress();
+        // The name of a NAT site already has the address.
+        return reachability.kind()
+                + (address == null || member.hasNatSite() ? "" : " " + address)
+                + (reachability.relay() == null ? "" : " via " + reachability.relay())
+                + (reachability.metered() ? ", metered" : "");
     }
 
     private static String roundTrip(MemberLine member) {

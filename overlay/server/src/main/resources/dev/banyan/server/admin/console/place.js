@@ -8,6 +8,18 @@ import { because } from "./words.js";
 /** A round trip of 0 is not known. */
 const millis = (value) => (value ? format.millis(value) : "–");
 
+const KINDS = { nat: "behind NAT", outbound: "outbound only" };
+
+function reachabilityFacts(reachability) {
+    if (!reachability) return [];
+    const { kind, publicAddress, metered, relay } = reachability;
+    return [
+        ["reachability", (KINDS[kind] ?? kind) + (metered ? ", metered" : "")],
+        ...(publicAddress ? [["public address", publicAddress]] : []),
+        ...(relay ? [["relayed by", relay]] : []),
+    ];
+}
+
 export class PlaceView {
     title = "Node";
     #name = null;
@@ -47,6 +59,7 @@ export class PlaceView {
         const facts = member
             ? [
                   ...(member.role ? [["role", member.role]] : []),
+                  ...reachabilityFacts(member.reachability),
                   ["children", `${member.children.length} of ${member.fanOut}`],
                   ["received from parent", member.parent === null ? "–" : format.bytes(member.sentDown ?? 0)],
                   ["round trip to parent", member.parent === null ? "–" : format.millis(member.rttMillis)],

@@ -211,6 +211,8 @@ export class TreeView {
     #note(member, hidden, behind) {
         const notes = [];
         if (!member.attached) notes.push("not attached");
+        if (member.reachability && member.reachability.kind !== "direct") notes.push(member.reachability.kind);
+        if (member.reachability?.metered) notes.push("metered");
         if (member.lacks) notes.push(format.share(...member.share));
         if (member.lacks && member.receives >= 1000) notes.push(`↓ ${format.rate(member.receives)}`);
         if (behind) notes.push(behind);

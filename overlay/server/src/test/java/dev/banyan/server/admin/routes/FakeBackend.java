@@ -43,6 +43,7 @@ import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
+import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
@@ -156,6 +157,7 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
                     4,
                     List.of(new TreeReport.Link("node-2", "CHILD", 0.4, 10, 20)),
                     "core",
+                    null,
                     null)),
             List.of("node-5"),
             List.of());
@@ -198,7 +200,8 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
             "core",
             new TreeMap<>(Map.of("core", 1, "edge", 3)),
             new NodeStatus.SiteStatus("eu", 0, 700, 300),
-            List.of(new NodeStatus.Deployment("shop", 3, "CURRENT", "3f2a", false, false, "", false)));
+            List.of(new NodeStatus.Deployment("shop", 3, "CURRENT", "3f2a", false, false, "", false)),
+            List.of("node-4"));
     static final ReloadReport RELOADED = new ReloadReport(
             List.of(new ReloadReport.Change("banyan.link.up-limit", "0", "40mbit")),
             List.of(new ReloadReport.Change("banyan.tree.fan-out", "4", "6")),
@@ -568,6 +571,11 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     @Override
     public void leave() {
         calls.add("leave");
+    }
+
+    @Override
+    public Map<String, Reachability> reachability() {
+        return Map.of("a", new Reachability(Reachability.DIRECT, null, false, null));
     }
 
     @Override

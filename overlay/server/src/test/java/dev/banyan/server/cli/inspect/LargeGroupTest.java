@@ -41,10 +41,12 @@ class LargeGroupTest extends AdminCommandTest {
         for (int i = 0; i < MEMBERS; i++) {
             String role = i < MEMBERS - 3 ? "edge" : "core";
             SortedMap<String, String> labels = new TreeMap<>(Map.of("rack", "r" + i % 100));
-            members.add(new MemberLine(name(i), "10.0.0.1:" + i, 60, labels, null, false, true, role, null, "0.2.0"));
+            members.add(
+                    new MemberLine(name(i), "10.0.0.1:" + i, 60, labels, null, false, true, role, null, "0.2.0", null));
             int depth = i == 0 ? 0 : nodes.get((i - 1) / 4).depth() + 1;
             String parent = i == 0 ? null : name((i - 1) / 4);
-            nodes.add(new TreeReport.Node(name(i), parent, List.of(), depth, 1, true, null, 4, List.of(), role, null));
+            nodes.add(new TreeReport.Node(
+                    name(i), parent, List.of(), depth, 1, true, null, 4, List.of(), role, null, null));
             answers.put(name(i), i == 500 ? "1.23\n" : "1.24\n");
         }
         admin.answers("GET /v1/members", 200, Json.line(Map.of("members", members)));

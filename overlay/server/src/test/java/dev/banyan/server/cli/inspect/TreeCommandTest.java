@@ -122,6 +122,7 @@ class TreeCommandTest extends AdminCommandTest {
                 4,
                 List.of(links),
                 "core",
+                null,
                 null);
     }
 

@@ -1,0 +1,44 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.tree.protocol.Connectivity;
+import dev.banyan.tree.protocol.NodeId;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Who can connect to a member.
+ *
+ * @param kind {@value #NAT} if only its local network can, {@value #OUTBOUND} if nobody can, and otherwise {@value #DIRECT}
+ * @param publicAddress the IP address of its NAT router; null unless the kind is {@value #NAT}
+ * @param metered its value of {@code banyan.link.metered}
+ * @param relay its nearest direct ancestor in the tree, through which it receives from other networks; null if it is
+ *     direct itself or has no such ancestor, and in a report that has not queried the tree
+ */
+public record Reachability(
+        String kind,
+        @Nullable String publicAddress,
+        boolean metered,
+        @Nullable String relay) {
+    public static final String DIRECT = "direct";
+    public static final String NAT = "nat";
+    public static final String OUTBOUND = "outbound";
+
+    /** Returns the reachability of a member, without its relay. */
+    public static Reachability of(NodeId member, Connectivity connectivity) {
+        if (!member.isDialable()) {
+            return new Reachability(OUTBOUND, null, connectivity.metered(), null);
+        }
+        return connectivity.isBehindNat()
+                ? new Reachability(NAT, connectivity.publicAddress(), connectivity.metered(), null)
+                : new Reachability(DIRECT, null, connectivity.metered(), null);
+    }
+
+    /** Whether members on other networks cannot connect to the member. */
+    public boolean needsRelay() {
+        return !kind.equals(DIRECT);
+    }
+
+    /** Returns a copy with this relay. */
+    public Reachability through(@Nullable String member) {
+        return new Reachability(kind, publicAddress, metered, member);
+    }
+}
