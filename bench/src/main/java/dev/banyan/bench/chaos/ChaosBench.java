@@ -2,6 +2,7 @@ package dev.banyan.bench.chaos;
 
 import dev.banyan.bench.chaos.cluster.AdminClient;
 import dev.banyan.bench.chaos.cluster.Build;
+import dev.banyan.bench.chaos.cluster.Cluster;
 import dev.banyan.bench.chaos.cluster.Testbed;
 import dev.banyan.bench.chaos.history.Feature;
 import dev.banyan.bench.live.BenchException;
@@ -66,6 +67,7 @@ public final class ChaosBench {
             facilities
                     .unavailable()
                     .forEach((kind, reason) -> watcher.note("the fault " + kind + " cannot run: " + reason));
+            Cluster.natObstacle(testbed, first).ifPresent(reason -> watcher.note("no site is behind NAT: " + reason));
             watcher.note("seed " + options.seed() + "; the logs are in " + directory.directory("logs")
                     + (places.keep() ? "" : " until the run ends"));
             PartProcess run = parts.startUntuned(

@@ -13,8 +13,9 @@ import java.util.Set;
  *
  * @param launcher the command that runs it
  * @param features those that it has
+ * @param detectsNat whether its nodes find out that they are behind NAT, and report it
  */
-public record Build(List<String> launcher, Set<Feature> features) {
+public record Build(List<String> launcher, Set<Feature> features, boolean detectsNat) {
     /** The first use of a build can create its class archive. */
     private static final Duration HELP_TIMEOUT = Duration.ofMinutes(15);
 
@@ -35,7 +36,7 @@ public record Build(List<String> launcher, Set<Feature> features) {
         if (!help(launcher, "publish", "--help").contains("--copies")) {
             features.remove(Feature.DURABLE_TOPIC);
         }
-        return new Build(launcher, features);
+        return new Build(launcher, features, help(launcher, "members", "--help").contains("reachability"));
     }
 
     /** Returns whether the build precedes 0.2.0, which added images, lifecycle hooks, and the guarantees T2 and T3. */

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 
 /**
  * The nodes of a run, set up with {@code init} and {@code join}. They alternate between two sites, and the first ones are
- * core nodes. No setting changes a timeout of the protocols. Thread-safe.
+ * core nodes. The last ones form a third site behind NAT if the run allows it. No setting changes a timeout of the protocols. Thread-safe.
  */
 public final class Cluster {
     /** The topic that the {@link #writers} store. */
@@ -37,8 +37,12 @@ public final class Cluster {
     /** A run with clock faults mounts its own file system there. */
     public static final String SHARED_MEMORY = "/dev/shm";
 
+    /** The address of the {@link #branch}. It is on the hosts' subnet, so that they have a route for their responses. */
+    public static final String PUBLIC_ADDRESS = "10.213.254.1";
+
     private static final Duration SETUP_TIMEOUT = Duration.ofMinutes(3);
     private static final int THREE_CORES_FROM = 6;
+    private static final int THREE_BEHIND_NAT_FROM = 8;
 
     /** With their defaults, these tables fill for hours, which could not be told from a leak. */
     private static final List<String> SMALL_TABLES = List.of(
@@ -51,6 +55,7 @@ public final class Cluster {
     private final Set<Feature> features;
     private final HookScript hooks;
     private final List<Node> nodes = new ArrayList<>();
+    private final List<Node> branch;
     private volatile Build build;
     private volatile Optional<Node> guest = Optional.empty();
 
@@ -80,6 +85,23 @@ public final class Cluster {
         for (int i = 0; i < testbed.hosts().size() - 1; i++) {
             nodes.add(machine("node-" + (i + 1), testbed.hosts().get(i), testbed.disks()));
         }
+        int behindNat = natObstacle(testbed, build).isPresent() ? 0 : nodes.size() < THREE_BEHIND_NAT_FROM ? 2 : 3;
+        branch = List.copyOf(nodes.subList(nodes.size() - behindNat, nodes.size()));
+    }
+
+    /** Returns why a run that starts with this build has no site behind NAT; empty if it has one. */
+    public static Optional<String> natObstacle(Testbed testbed, Build build) {
+        if (!build.detectsNat()) {
+            return Optional.of("the nodes start with a build that does not detect NAT");
+        }
+        return testbed.isolated()
+                ? Optional.empty()
+                : Optional.of("the nodes run on loopback; it requires root and a network, disk or clock fault");
+    }
+
+    /** Returns the edge nodes that are behind NAT throughout the run; empty if there is a {@link #natObstacle}. */
+    public List<Node> branch() {
+        return branch;
     }
 
     private Node machine(String name, Host host, boolean fileSystem) throws IOException {
@@ -136,7 +158,7 @@ public final class Cluster {
         return testbed.clientAddress();
     }
 
-    /** Returns the site of a host: 0 or 1. */
+    /** Returns the site of a host that is not behind NAT: 0 or 1. */
     public static int siteOf(int host) {
         return host % 2;
     }
@@ -162,6 +184,13 @@ public final class Cluster {
      */
     public void setUp() throws IOException {
         hooks.write();
+        if (!branch.isEmpty()) {
+            List<Host> inside = branch.stream().map(Node::host).toList();
+            Firewall.installNat(
+                    inside,
+                    hosts().stream().filter(host -> !inside.contains(host)).toList(),
+                    PUBLIC_ADDRESS);
+        }
         List<String> init = new ArrayList<>(List.of("init"));
         writers().forEach(writer -> init.addAll(List.of("--deploy-from", writer.name())));
         install(issuer(), init);
@@ -206,7 +235,9 @@ public final class Cluster {
         words.addAll(
                 List.of("--name", node.name(), "--directory", node.directory().toString()));
         words.addAll(List.of("--address", host.address() + ":" + host.linkPort()));
-        words.addAll(List.of("--label", "site=site-" + siteOf(hosts().indexOf(host))));
+        if (!branch.contains(node)) {
+            words.addAll(List.of("--label", "site=site-" + siteOf(hosts().indexOf(host))));
+        }
         labels.forEach(label -> words.addAll(List.of("--label", label)));
         return node.localCommand(SETUP_TIMEOUT, words);
     }

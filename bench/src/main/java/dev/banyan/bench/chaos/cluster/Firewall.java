@@ -19,6 +19,27 @@ public final class Firewall {
                         + " dnat to 127.0.0.1; }; }");
     }
 
+    /**
+     * Puts some hosts behind one NAT router, after {@link #install}. They drop new connections from the others, which see their connections
+     * come from the public address. The receiving host translates, so the other rules still match each host's own address.
+     */
+    public static void installNat(List<Host> inside, List<Host> outside, String publicAddress) {
+        for (Host host : inside) {
+            run(
+                    host,
+                    "nft",
+                    "table ip chaos { chain router { type filter hook input priority 0; ip saddr { "
+                            + addresses(outside) + " } ct state new drop; }; }");
+        }
+        for (Host host : outside) {
+            run(
+                    host,
+                    "nft",
+                    "table ip chaos { chain router { type nat hook input priority 100; ip saddr { " + addresses(inside)
+                            + " } snat to " + publicAddress + "; }; }");
+        }
+    }
+
     /** Has a host drop a percentage, 1 to 100, of the packets from other hosts. */
     public static void drop(Host host, List<Host> from, int percent) {
         String chance = percent < 100 ? " numgen random mod 100 < " + percent : "";

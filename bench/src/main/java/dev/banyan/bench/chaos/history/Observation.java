@@ -157,7 +157,7 @@ public sealed interface Observation extends Fact {
     /**
      * The node's view of its cluster.
      *
-     * @param problem why its health check fails, or which core nodes its cluster lacks; empty if there is no problem
+     * @param problem why its health check fails, which core nodes its cluster lacks, or how it misreports the site behind NAT; empty if there is no problem
      */
     record View(String problem, String root, Set<String> members, Set<String> revoked) implements Observation {
         @Override

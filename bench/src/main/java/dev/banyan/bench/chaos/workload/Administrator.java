@@ -85,12 +85,15 @@ final class Administrator implements Workload {
     static Observation.View view(Cluster cluster, Node node) {
         Reply health = node.admin().get("/health");
         JsonNode status = node.admin().get("/v1/status").json();
+        JsonNode members = node.admin().get("/v1/members").json().path("members");
+        String problem = health.result().succeeded()
+                ? missingCores(cluster, node, status)
+                : health.result().toString();
+        List<String> branch = cluster.branch().stream().map(Node::name).toList();
         return new Observation.View(
-                health.result().succeeded()
-                        ? missingCores(cluster, node, status)
-                        : health.result().toString(),
+                problem.isEmpty() ? NatView.problem(members, branch, Cluster.PUBLIC_ADDRESS) : problem,
                 status.path("place").path("root").asText(),
-                names(node.admin().get("/v1/members").json().path("members")),
+                names(members),
                 names(node.admin().get("/v1/revocations").json()));
     }
 

@@ -1,0 +1,41 @@
+package dev.banyan.bench.chaos.workload;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.SortedSet;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Compares a node's list of members with the NAT that the run has set up. */
+final class NatView {
+    private NatView() {}
+
+    /**
+     * Returns an empty text if exactly the branch is listed as behind NAT, with its public address and in one site of its own.
+     *
+     * @param members as in {@code GET /v1/members}
+     * @param branch the names of the nodes behind NAT
+     */
+    static String problem(JsonNode members, List<String> branch, String publicAddress) {
+        SortedMap<String, String> expected = new TreeMap<>();
+        branch.forEach(name -> expected.put(name, publicAddress));
+        SortedMap<String, String> reported = new TreeMap<>();
+        SortedSet<String> sites = new TreeSet<>();
+        for (JsonNode member : members) {
+            JsonNode reachability = member.path("reachability");
+            if (reachability.path("kind").asText().equals("nat")) {
+                reported.put(
+                        member.path("name").asText(),
+                        reachability.path("publicAddress").asText());
+                sites.add(member.path("site").asText(""));
+            }
+        }
+        if (!reported.equals(expected)) {
+            return "it lists " + reported + " as behind NAT, not " + expected;
+        }
+        return sites.size() <= 1 && sites.stream().allMatch(site -> site.startsWith("nat-" + publicAddress + "/"))
+                ? ""
+                : "it lists the nodes behind NAT in the sites " + sites;
+    }
+}
