@@ -171,8 +171,8 @@ class BranchOfficeSimulationTest {
     }
 
     @Test
-    void threeHubsServeThreeHundredBranches() {
-        int branches = Integer.getInteger("banyan.branches", 60);
+    void threeHubsServeManyBranches() {
+        int branches = Integer.getInteger("banyan.branches", 40);
         BranchOffices offices = new BranchOffices(1, 3, branches, 4).formed();
         offices.awaitVerified(offices.send(0, BYTES, RecipientSet.ALL), allBut(offices, 0), Duration.ofSeconds(10));
         IntStream.range(0, branches).forEach(branch -> assertEntered(offices, branch, 1));

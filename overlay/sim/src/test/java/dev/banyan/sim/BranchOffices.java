@@ -55,17 +55,9 @@ final class BranchOffices implements SimReachability, SimTraffic {
         group.useEdgeNodes(IntStream.range(0, hubs).boxed().toList());
         group.restrict(this);
         group.watchTraffic(this);
-        group.observe((now, node, event) -> {
-            if (branchOf(SimNames.index(node)) == Integer.getInteger("br", 3)
-                    && (event instanceof dev.banyan.tree.protocol.TreeEvent.ParentChanged
-                            || event instanceof dev.banyan.tree.protocol.TreeEvent.SiteChanged))
-                System.out.println("@@ " + now / 1000000 + " " + node + " "
-                        + event.toString()
-                                .substring(0, Math.min(100, event.toString().length())));
-        });
-    }
+        }
 
-    /** Puts so many unrelated branches behind each public address, as a carrier does. */
+/** Puts so many unrelated branches behind each public address, as a carrier does. */
     BranchOffices sharingAddresses(int count) {
         branchesPerAddress = count;
         return this;
@@ -102,7 +94,6 @@ final class BranchOffices implements SimReachability, SimTraffic {
 
     @Override
     public void chunk(NodeId from, NodeId to, int bytes) {
-        System.out.println("@@ " + simulation.nowNanos() / 1000000 + " " + from + ">" + to);
         int source = branchOf(SimNames.index(from));
         int target = branchOf(SimNames.index(to));
         if (source != target && target != HUBS) {

@@ -34,11 +34,6 @@ class ReachabilitySimulationTest {
             }
             open[from][random.nextInt(cores)] = true;
         }
-        for (int i = 0; i < size; i++) {
-            int f = i;
-            System.out.println("@@ cores " + cores + " n" + i + " reaches "
-                    + IntStream.range(0, size).filter(t -> open[f][t]).boxed().toList());
-        }
         return (from, to) -> open[from][to];
     }
 
@@ -54,26 +49,6 @@ class ReachabilitySimulationTest {
         IntStream.range(0, size)
                 .forEach(index ->
                         group.simulation().at(random.nextLong(2_000_000_000L), "start", () -> group.join(index, 0)));
-        group.observe((now, node, event) -> {
-            if (event instanceof dev.banyan.tree.protocol.TreeEvent.ParentChanged p)
-                System.out.println("@@ " + now / 1000000 + " " + node + " -> " + p.to() + " " + p.cause() + " pref "
-                        + group.node(node)
-                                .orElseThrow()
-                                .attachment()
-                                .self()
-                                .rank()
-                                .preference());
-        });
-        group.watchTraffic(new SimTraffic() {
-            public void chunk(dev.banyan.tree.protocol.NodeId a, dev.banyan.tree.protocol.NodeId b, int c) {}
-
-            public void message(
-                    dev.banyan.tree.protocol.NodeId to, dev.banyan.overlay.bulk.coordinator.TransferMessage m) {
-                if (group.node(to).orElseThrow().attachment().parent().isEmpty()
-                        && m instanceof dev.banyan.overlay.bulk.coordinator.TransferMessage.Reachability)
-                    System.out.println("@@ " + group.simulation().nowNanos() / 1000000 + " " + m);
-            }
-        });
         group.simulation().runFor(Duration.ofSeconds(5));
         SimGroups.becomesOneTree(group, Duration.ofMinutes(5));
 
