@@ -55,9 +55,9 @@ final class BranchOffices implements SimReachability, SimTraffic {
         group.useEdgeNodes(IntStream.range(0, hubs).boxed().toList());
         group.restrict(this);
         group.watchTraffic(this);
-        }
+    }
 
-/** Puts so many unrelated branches behind each public address, as a carrier does. */
+    /** Puts so many unrelated branches behind each public address, as a carrier does. */
     BranchOffices sharingAddresses(int count) {
         branchesPerAddress = count;
         return this;

@@ -88,7 +88,7 @@ final class BulkLinkPorts {
             driver.handle((core, now) -> core.linkClosed(now, port.number()));
         }
         if (!driver.isOver()) {
-            parts.wiring().listener().linkClosed(port.peer(), end);
+            parts.wiring().listener().linkClosed(port.peer(), end, port.link() != null);
         }
     }
 

@@ -68,8 +68,9 @@ public interface TransferListener {
      * A bulk link to a peer ended, or the dial to it failed.
      *
      * @param peer as given to {@link TransferRunner#linkListener}
+     * @param wasOpen false if the dial failed
      */
-    void linkClosed(NodeId peer, LinkEnd end);
+    void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen);
 
     /** Both ends of the bulk link to a peer, which this node has dialled, have the whole file. */
     void linkDone(NodeId peer);

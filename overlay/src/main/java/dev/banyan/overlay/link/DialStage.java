@@ -121,14 +121,22 @@ final class DialStage implements Stage {
             runtime.end(reason);
             connection.finish(null);
             connection.closeSocket();
-        } else if (runtime.mayBeMisdirected(hello) && !reason.isPeerAtFault() && reason != LinkReason.REVOKED) {
-            runtime.end(reason);
+        } else if (runtime.mayBeMisdirected(hello) && isSignOfOtherMachine(reason)) {
+            runtime.misdirected(peer(), reason, detail);
             connection.finish(null);
         } else {
             runtime.fault(peer(), reason, detail);
             connection.finish(null);
         }
         fail(LinkEnd.of(reason, "handshake with " + peer() + ": " + detail, reason == LinkReason.REVOKED));
+    }
+
+    /** Certificate and version errors are logged all the same, since they are more likely those of the right machine. */
+    private boolean isSignOfOtherMachine(LinkReason reason) {
+        return switch (reason) {
+            case WRONG_NODE, NOT_BANYAN, NOT_TLS, HANDSHAKE_TIMEOUT -> true;
+            default -> hello.group().equals(LinkKind.Mail.DIAL_BACK);
+        };
     }
 
     private String peer() {

@@ -72,4 +72,13 @@ public final class Hosts {
                         absent -> "this machine does not have the address " + absent
                                 + "; wait for its network, change the address in the configuration, or repeat 'banyan join' or 'banyan init' with --address");
     }
+
+    /** Returns what to do if a node cannot listen because it may not bind a port below 1024. */
+    static Optional<String> privilegeAdvice(int port, Throwable failure) {
+        return String.valueOf(failure.getMessage()).contains("Permission denied")
+                ? Optional.of(
+                        "port " + port
+                                + " needs the capability CAP_NET_BIND_SERVICE; for a service, add it to CapabilityBoundingSet and AmbientCapabilities with 'systemctl edit banyan'")
+                : Optional.empty();
+    }
 }

@@ -26,10 +26,20 @@ public record LinkEnd(LinkReason reason, String cause, boolean processGone, List
         };
     }
 
-    /** Whether a dial has not reached the peer: nothing responded at its address, or another machine did. */
+    /** For a dial that has not opened a link: whether the peer was not reached, because nothing responded, or another machine or a firewall did. */
     public boolean peerUnreachable() {
         return switch (reason) {
-            case CONNECTION_REFUSED, CONNECT_FAILED, WRONG_NODE, SELF, OTHER_CLUSTER, NOT_BANYAN, NOT_TLS -> true;
+            case CONNECTION_REFUSED,
+                    CONNECT_FAILED,
+                    CONNECTION_LOST,
+                    HANDSHAKE_TIMEOUT,
+                    WRONG_NODE,
+                    SELF,
+                    OTHER_CLUSTER,
+                    NOT_BANYAN,
+                    NOT_TLS,
+                    TLS_FAILED,
+                    WRONG_CERTIFICATE -> true;
             default -> false;
         };
     }

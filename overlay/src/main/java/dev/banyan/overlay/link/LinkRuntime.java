@@ -272,6 +272,12 @@ final class LinkRuntime {
                 || (behindNat && hello.to().isEdge());
     }
 
+    /** Counts a handshake that has reached another machine; see {@link #mayBeMisdirected}. */
+    void misdirected(String peer, LinkReason reason, String detail) {
+        counters.countEnd(reason);
+        LOG.debug("link with {}: {}: {}", peer, reason, detail);
+    }
+
     boolean stopping() {
         return stopping;
     }

@@ -195,6 +195,7 @@ public final class LinkService implements AutoCloseable {
                             + bound.cause().getMessage()
                             + "; "
                             + Hosts.absenceAdvice(address.getHostString())
+                                    .or(() -> Hosts.privilegeAdvice(address.getPort(), bound.cause()))
                                     .orElse(
                                             "check that the port is free and the address belongs to this machine, or set the"
                                                     + " port to 0 to use any free port"),

@@ -10,9 +10,7 @@ import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.channel.EventLoop;
 import java.net.InetSocketAddress;
-import java.util.HashSet;
 import java.util.Optional;
-import java.util.Set;
 
 /**
  * Connects back to nodes that want to know whether they are behind NAT. The target is the advertised address of the authenticated node that
@@ -26,8 +24,7 @@ final class DialBacks {
     private final LinkService service;
     private final MailLinks links;
 
-    /** The names of the nodes that are being dialled. */
-    private final Set<String> dialling = new HashSet<>();
+    private int dialling;
 
     DialBacks(LinkService service, MailLinks links) {
         this.service = service;
@@ -41,18 +38,14 @@ final class DialBacks {
         } catch (IllegalArgumentException e) {
             return;
         }
-        if (dialling.size() < DIALS_MAX && dialling.add(node.name())) {
-            service.dial(address, node, LinkKind.Mail.DIAL_BACK, new LinkKind.Mail(), new Port(node.name()));
+        if (dialling < DIALS_MAX) {
+            dialling++;
+            service.dial(address, node, LinkKind.Mail.DIAL_BACK, new LinkKind.Mail(), new Port());
         }
     }
 
     /** The peer refuses the link as soon as it has verified this node. */
     private final class Port implements LinkListener {
-        private final String name;
-
-        Port(String name) {
-            this.name = name;
-        }
 
         @Override
         public Optional<EventLoop> loop() {
@@ -71,7 +64,7 @@ final class DialBacks {
 
         @Override
         public void closed(LinkEnd end) {
-            links.later(() -> dialling.remove(name));
+            links.later(() -> dialling--);
         }
     }
 }

@@ -64,6 +64,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.stream.javadsl.Source;
@@ -191,6 +192,18 @@ public final class GroupMember implements Group {
         return linkAddressOf(member)
                 .filter(address ->
                         member.isDialable() && !connectivityOf(member).isBehindNat());
+    }
+
+    /** The names of the members behind NAT in the site of that member, including it; empty unless it is behind NAT itself. */
+    public Set<String> natSiteOf(String name) {
+        SortedMap<String, String> sites = sites();
+        String site = sites.getOrDefault(name, "");
+        Set<String> names = memberIds().stream()
+                .filter(member -> site.equals(sites.getOrDefault(member.name(), ""))
+                        && connectivityOf(member).isBehindNat())
+                .map(NodeId::name)
+                .collect(Collectors.toSet());
+        return names.contains(name) ? names : Set.of();
     }
 
     /** The sorted names of the current members that this node could not dial for a transfer in the last hour. */

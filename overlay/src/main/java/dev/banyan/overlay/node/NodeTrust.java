@@ -66,7 +66,12 @@ public final class NodeTrust {
 
         Stream<RevocationPaths> paths() {
             return groups.stream()
-                    .map(group -> new RevocationPaths(settings.name(), group.memberIds(), group::publicLinkAddressOf));
+                    .map(group -> new RevocationPaths(
+                            settings.name(),
+                            group.memberIds(),
+                            group::publicLinkAddressOf,
+                            group.natSiteOf(settings.name()),
+                            member -> group.connectivityOf(member).metered()));
         }
     }
 

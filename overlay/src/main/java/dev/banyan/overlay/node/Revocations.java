@@ -103,10 +103,19 @@ public final class Revocations {
 
     /** Spreads a new revocation if the tree may be unable to. */
     void received(DurableRecord record, Revocation revocation, boolean cutsTree) {
-        // A root has no parent that could take the revocation past it.
-        if (cutsTree || wiring.paths().anyMatch(group -> isMember(revocation, group) && group.isSentinel())) {
-            sweepOf(record).advance(targets(revocation), visits::visit);
+        List<RevocationPaths> watched = wiring.paths()
+                .filter(group -> isMember(revocation, group) && group.isSentinel())
+                .toList();
+        if (!cutsTree && watched.isEmpty()) {
+            return;
         }
+        // A root has no parent that could take the revocation past it. The sentinels of a site behind NAT serve only
+        // that site.
+        Predicate<Target> isServed = target -> cutsTree
+                || watched.stream()
+                        .anyMatch(group ->
+                                group.natSite().isEmpty() || group.natSite().contains(target.name()));
+        sweepOf(record).advance(targets(revocation).stream().filter(isServed).toList(), visits::visit);
     }
 
     /** Excludes replacements, which can occur for a whole fleet at once. */
@@ -140,14 +149,15 @@ public final class Revocations {
                 .forEach(core ->
                         targets.put(core.name(), new Target(core.name(), Optional.of(core.linkAddress()), false)));
         for (GroupMember group : wiring.groups()) {
+            Set<String> natSite = group.natSiteOf(self);
             for (NodeId member : group.memberIds()) {
                 // The others confirm by visiting the issuer.
-                Optional<String> address =
-                        member.isDialable() && !group.connectivityOf(member).isBehindNat()
-                                ? group.linkAddressOf(member)
-                                        .or(() -> Optional.ofNullable(targets.get(member.name()))
-                                                .flatMap(Target::address))
-                                : Optional.empty();
+                Optional<String> address = member.isDialable()
+                                && (!group.connectivityOf(member).isBehindNat() || natSite.contains(member.name()))
+                        ? group.linkAddressOf(member)
+                                .or(() -> Optional.ofNullable(targets.get(member.name()))
+                                        .flatMap(Target::address))
+                        : Optional.empty();
                 targets.put(member.name(), new Target(member.name(), address, true));
             }
         }

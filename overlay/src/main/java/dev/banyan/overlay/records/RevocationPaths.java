@@ -4,20 +4,30 @@ import dev.banyan.tree.protocol.NodeId;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
  * Chooses the paths on which a revocation bypasses the revoked node in one group. Each path exists twice, because any one node may be the revoked
  * one. Two members, the <em>sentinels</em>, stay connected to the seeds and take revocations to all members that accept links. A member that only
- * dials out stays connected to two of those.
+ * dials out stays connected to two of those. A site behind NAT has two sentinels of its own, which stay connected to one public member each and
+ * take revocations to the rest of the site.
  *
  * @param self this node's name
  * @param members the known members, including this node
  * @param linkAddresses looks up a member's link address; empty for a member behind NAT
+ * @param natSite the names of the members in this node's site, including this node, if it is behind NAT; otherwise empty
+ * @param isMetered whether a member pays for its traffic, and so keeps no standby link
  */
-public record RevocationPaths(String self, List<NodeId> members, Function<NodeId, Optional<String>> linkAddresses) {
+public record RevocationPaths(
+        String self,
+        List<NodeId> members,
+        Function<NodeId, Optional<String>> linkAddresses,
+        Set<String> natSite,
+        Predicate<NodeId> isMetered) {
     private static final int REDUNDANCY = 2;
     private static final int SEEDS_MAX = 3;
 
@@ -28,22 +38,29 @@ public record RevocationPaths(String self, List<NodeId> members, Function<NodeId
 
     private Stream<NodeId> sentinels() {
         return members.stream()
-                .filter(NodeId::isDialable)
+                .filter(member -> natSite.isEmpty()
+                        ? member.isDialable() && linkAddresses.apply(member).isPresent()
+                        : natSite.contains(member.name()))
+                .filter(isMetered.negate())
                 .sorted(Comparator.comparing(NodeId::isEdge).thenComparing(NodeId::name))
                 .limit(REDUNDANCY);
     }
 
     /** The link addresses of the other members, in a stable order that differs between nodes and so spreads their load. */
     public Stream<String> peers() {
+        return peers(self);
+    }
+
+    private Stream<String> peers(String chooser) {
         return members.stream()
-                .filter(member -> member.isDialable() && !member.name().equals(self))
-                .sorted(Comparator.comparingLong(this::rank))
+                .filter(member -> member.isDialable() && !member.name().equals(self) && !isMetered.test(member))
+                .sorted(Comparator.comparingLong(member -> rank(chooser, member)))
                 .flatMap(member -> linkAddresses.apply(member).stream());
     }
 
-    private long rank(NodeId member) {
-        return new SplittableRandom(
-                        ((long) self.hashCode() << Integer.SIZE) + member.name().hashCode())
+    private static long rank(String chooser, NodeId member) {
+        return new SplittableRandom(((long) chooser.hashCode() << Integer.SIZE)
+                        + member.name().hashCode())
                 .nextLong();
     }
 
@@ -64,6 +81,9 @@ public record RevocationPaths(String self, List<NodeId> members, Function<NodeId
         if (!isSentinel()) {
             return List.of();
         }
+        if (!natSite.isEmpty()) {
+            return standbyOfSite(seeds);
+        }
         List<String> sentinels = sentinels()
                 .flatMap(member -> linkAddresses.apply(member).stream())
                 .toList();
@@ -71,5 +91,17 @@ public record RevocationPaths(String self, List<NodeId> members, Function<NodeId
                 .filter(seed -> !sentinels.contains(seed))
                 .limit(SEEDS_MAX)
                 .toList();
+    }
+
+    /** The sentinels of a site share one order of the public members, so that they connect to different ones. */
+    private List<String> standbyOfSite(List<String> seeds) {
+        List<String> sentinels = sentinels().map(NodeId::name).toList();
+        List<String> addresses = Stream.concat(peers(sentinels.get(0)), seeds.stream())
+                .distinct()
+                .limit(REDUNDANCY)
+                .toList();
+        return sentinels.size() < REDUNDANCY || addresses.size() < REDUNDANCY
+                ? addresses
+                : List.of(addresses.get(sentinels.indexOf(self)));
     }
 }

@@ -587,15 +587,15 @@ public final class GroupTransfers implements TransferFeature, Announcer {
         }
 
         @Override
-        public void linkClosed(NodeId peer, LinkEnd end) {
-            pass((coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end)));
+        public void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen) {
+            pass((coordinator, now) -> coordinator.bulkLinkClosed(now, id, peer, closing(end, wasOpen)));
         }
 
-        private static TransferCoordinator.Closing closing(LinkEnd end) {
+        private static TransferCoordinator.Closing closing(LinkEnd end, boolean wasOpen) {
             if (end.peerAtFault()) {
                 return TransferCoordinator.Closing.PEER_AT_FAULT;
             }
-            if (end.peerUnreachable()) {
+            if (!wasOpen && end.peerUnreachable()) {
                 return TransferCoordinator.Closing.UNREACHABLE;
             }
             return end.peerLost() ? TransferCoordinator.Closing.LOST : TransferCoordinator.Closing.ORDERLY;

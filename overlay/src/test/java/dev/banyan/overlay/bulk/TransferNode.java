@@ -337,7 +337,7 @@ final class TransferNode implements TransferListener {
     }
 
     @Override
-    public void linkClosed(NodeId peer, LinkEnd end) {
+    public void linkClosed(NodeId peer, LinkEnd end, boolean wasOpen) {
         ends.add(peer.name() + ": " + end.reason() + ": " + end.cause());
     }
 

@@ -7,6 +7,8 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -18,7 +20,16 @@ class RevocationPathsTest {
             .toList());
 
     private RevocationPaths at(String self) {
-        return new RevocationPaths(self, members, member -> Optional.of(member.name() + ":1"));
+        Set<String> site = members.stream()
+                .map(NodeId::name)
+                .filter(name -> self.startsWith("branch") && name.startsWith(self.substring(0, self.indexOf('-'))))
+                .collect(Collectors.toSet());
+        return new RevocationPaths(
+                self,
+                members,
+                member -> Optional.of(member.name() + ":1").filter(address -> !address.startsWith("branch")),
+                site,
+                member -> member.name().endsWith("metered"));
     }
 
     @Test
@@ -55,5 +66,42 @@ class RevocationPathsTest {
         members.subList(1, members.size()).clear();
 
         assertThat(at("out").standby(false, SEEDS)).containsExactly("e10:1", "seed:1");
+    }
+
+    private void add(String... names) {
+        for (String name : names) {
+            members.add(NodeId.edge(name, 1, name + ":1"));
+        }
+    }
+
+    @Test
+    void twoUnmeteredMembersOfABranchStayConnectedToDifferentPublicMembers() {
+        add("branchA-1-metered", "branchA-2", "branchA-3", "branchA-4");
+
+        assertThat(at("branchA-4").standby(true, SEEDS)).isEmpty();
+        assertThat(at("branchA-2").standby(true, SEEDS))
+                .singleElement()
+                .asString()
+                .startsWith("e");
+        assertThat(at("branchA-3").standby(true, SEEDS))
+                .hasSize(1)
+                .doesNotContainAnyElementsOf(at("branchA-2").standby(true, SEEDS));
+    }
+
+    @Test
+    void aSingleMachineBehindNatKeepsBothConnections() {
+        add("branchA-1");
+
+        assertThat(at("branchA-1").standby(true, SEEDS)).hasSize(2);
+    }
+
+    @Test
+    void theSentinelsOfTheGroupAreNeitherBehindNatNorMetered() {
+        add("a-metered", "branchA-1", "branchA-2");
+
+        assertThat(members)
+                .map(NodeId::name)
+                .filteredOn(name -> at(name).standby(true, SEEDS).equals(SEEDS))
+                .containsExactly("e10", "e11");
     }
 }

@@ -7,7 +7,9 @@ import dev.banyan.tree.site.SiteMessage;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -100,8 +102,8 @@ final class Children {
     private final TreeMap<NodeId, Child> children = new TreeMap<>();
     private final TreeMap<NodeId, Reservation> reservations = new TreeMap<>();
     private long reservationCounter;
-    /** The children by the ordinal of their slot. */
-    private final int[] counts = new int[Slot.values().length];
+    /** The number of children in each kind of slot. */
+    private final Map<Slot, Integer> counts = new EnumMap<>(Slot.class);
 
     Children(AttachContext context) {
         this.context = context;
@@ -114,7 +116,7 @@ final class Children {
 
     /** The children that can be dialled, and so can be a parent. */
     Collection<Child> dialable() {
-        return counts[Slot.ORDINARY.ordinal()] == count()
+        return count(Slot.ORDINARY) == count()
                 ? all()
                 : all().stream().filter(child -> !child.isOutbound()).toList();
     }
@@ -126,6 +128,10 @@ final class Children {
 
     int count() {
         return children.size();
+    }
+
+    private int count(Slot slot) {
+        return counts.getOrDefault(slot, 0);
     }
 
     @Nullable
@@ -144,7 +150,7 @@ final class Children {
 
     /** Slots of that kind in use: children, and reservations of those that are not children already. */
     int used(Slot slot) {
-        int count = counts[slot.ordinal()];
+        int count = count(slot);
         if (reservations.isEmpty()) {
             return count;
         }
@@ -197,8 +203,7 @@ final class Children {
 
     /** Whether a slot kept for orphans is in use. */
     boolean isOvercommitted() {
-        return counts[Slot.ORDINARY.ordinal()]
-                > context.self.slots() - context.settings.orphanSlotsOf(context.self.slots());
+        return count(Slot.ORDINARY) > context.self.slots() - context.settings.orphanSlotsOf(context.self.slots());
     }
 
     Reservation reserve(AttachMessage.AttachRequest request) {
@@ -234,7 +239,7 @@ final class Children {
         child.slot = reservation.slot();
         remove(node);
         children.put(node, child);
-        counts[child.slot.ordinal()]++;
+        counts.merge(child.slot, 1, Integer::sum);
         return Optional.of(reservation);
     }
 
@@ -242,7 +247,7 @@ final class Children {
     Child remove(NodeId node) {
         Child removed = children.remove(node);
         if (removed != null) {
-            counts[removed.slot.ordinal()]--;
+            counts.merge(removed.slot, -1, Integer::sum);
         }
         return removed;
     }

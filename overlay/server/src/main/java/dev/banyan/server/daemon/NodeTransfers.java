@@ -9,6 +9,7 @@ import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import dev.banyan.overlay.fetch.origin.OriginException;
 import dev.banyan.overlay.listener.ListenerThreads;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.OverlayNode;
@@ -171,7 +172,17 @@ final class NodeTransfers implements TransferBackend {
 
     @Override
     public CompletionStage<FetchedContent> fetch(URI uri, FetchOptions options, Optional<Path> output) {
-        return group.downloads().fetch(uri, options, output);
+        return group.downloads().fetch(uri, options, output).exceptionallyCompose(failure -> {
+            boolean isCutOff = OriginException.in(failure)
+                    .filter(origin -> origin.isOutage() && origin.status() == 0)
+                    .isPresent();
+            // The client could ask for this itself, with onlyFromGroup, and the digest rules out outdated content.
+            return isCutOff && options.digest().isPresent()
+                    ? group.downloads()
+                            .fetch(uri, options.withoutOrigin(), output)
+                            .exceptionallyCompose(missing -> CompletableFuture.failedStage(failure))
+                    : CompletableFuture.failedStage(failure);
+        });
     }
 
     @Override

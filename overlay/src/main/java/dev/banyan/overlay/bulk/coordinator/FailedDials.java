@@ -10,7 +10,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -51,7 +50,7 @@ final class FailedDials {
     }
 
     /** Returns the reachability in a roster, and forgets the dials of which one end has gone. */
-    PairReachability among(SortedMap<NodeId, RosterMember> roster) {
+    PairReachability among(Map<NodeId, RosterMember> roster) {
         retain(roster::containsKey);
         List<FailedDial> dials = new ArrayList<>();
         failures.forEach((member, own) -> own.keySet().forEach(peer -> dials.add(new FailedDial(member, peer))));

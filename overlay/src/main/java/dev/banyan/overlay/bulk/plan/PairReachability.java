@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
@@ -54,7 +53,7 @@ public final class PairReachability {
         }
     }
 
-    private final SortedMap<NodeId, RosterMember> roster;
+    private final Map<NodeId, RosterMember> roster;
     private final Set<FailedDial> failures;
     private final Set<NodeId> involved = new TreeSet<>();
     private final Scope insideSites;
@@ -64,7 +63,7 @@ public final class PairReachability {
      * @param roster all members of the group; never changes
      * @param failures between members of the roster
      */
-    public PairReachability(SortedMap<NodeId, RosterMember> roster, List<FailedDial> failures) {
+    public PairReachability(Map<NodeId, RosterMember> roster, List<FailedDial> failures) {
         this.roster = roster;
         this.failures = new LinkedHashSet<>(failures);
         failures.forEach(dial -> involved.addAll(List.of(dial.from(), dial.to())));

@@ -82,6 +82,7 @@ public final class SeedCore {
     private final SeedObstacles obstacles;
     private final SeedWatch watch = new SeedWatch();
     private final NatTest nat;
+    private final DialBackLimits dialBacks = new DialBackLimits();
 
     /** By group, the members that were named while the {@link NatTest} was deciding. */
     private final Map<String, Set<NodeId>> withheld = new TreeMap<>();
@@ -168,11 +169,10 @@ public final class SeedCore {
 
     /** A message has arrived from a node whose name the link has verified. */
     public void received(long nowNanos, NodeId from, Endpoints endpoints, SeedMessage message) {
-
         if (message instanceof SeedMessage.Introduce request) {
             introduce(nowNanos, from, endpoints, request);
         } else if (message instanceof SeedMessage.DialBack) {
-            if (from.isEdge() && from.isDialable()) {
+            if (dialBacks.admit(nowNanos, from, endpoints.remoteHost())) {
                 actions.dialBack(from);
             }
         } else if (message instanceof SeedMessage.Check check) {

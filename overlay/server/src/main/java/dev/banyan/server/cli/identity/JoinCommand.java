@@ -137,7 +137,15 @@ public final class JoinCommand implements Runnable {
             boolean obtains =
                     isNew || identity.certificate().getNotAfter().toInstant().isBefore(Instant.now());
             if (isNew) {
-                enrol(setup, token, link, route, left);
+                // Once the certificate exists, a repeated command only uses the recorded route.
+                routes.record(identity, route);
+                try {
+                    enrol(setup, token, link, route, left);
+                } finally {
+                    if (!identity.exists()) {
+                        routes.record(identity, ProxySettings.DIRECT);
+                    }
+                }
             } else {
                 obtains = obtains || !identity.isAccepted(token.issuer(), route, setup.declaration(link));
                 if (obtains) {

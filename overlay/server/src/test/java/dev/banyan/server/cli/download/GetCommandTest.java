@@ -332,6 +332,24 @@ class GetCommandTest {
     }
 
     @Test
+    void contentWithADigestComesFromTheCacheWhileTheOriginIsUnreachable() throws Exception {
+        Path file = directory.resolve("offline.tar");
+        String url;
+        try (WebServer origin = new WebServer().file("/app.tar", CONTENT, "\"1\"")) {
+            url = origin.uri("/app.tar").toString();
+            assertThat(get(config(), url, "-o", "-", "--digest", digest())).isEqualTo(ExitCode.OK);
+        }
+
+        assertThat(get(config(), url, "-o", file.toString(), "--digest", digest()))
+                .as(console.err())
+                .isEqualTo(ExitCode.OK);
+        assertThat(file).hasBinaryContent(CONTENT);
+        assertThat(get(config(), url, "-o", "-", "--digest", "sha256:" + "0".repeat(64)))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(console.err()).contains("cannot be reached");
+    }
+
+    @Test
     void onlyFromTheGroupFetchesNothing() {
         assertThat(get(config(), url() + "?other", "-o", directory.resolve("x").toString(), "--no-origin"))
                 .isEqualTo(ExitCode.FAILED);
