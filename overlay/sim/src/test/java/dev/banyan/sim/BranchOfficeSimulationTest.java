@@ -170,6 +170,35 @@ class BranchOfficeSimulationTest {
         assertEntered(offices, 0, 1.15);
     }
 
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aBranchRejoinsThroughTheOnlyMemberThatReachesAHub(long seed) {
+        BranchOffices offices = offices(seed);
+        List<Integer> branch = offices.membersOf(0);
+        offices.simulation.partition(
+                branch,
+                IntStream.range(0, offices.size)
+                        .filter(index -> !branch.contains(index))
+                        .boxed()
+                        .toList());
+        offices.simulation.runFor(Duration.ofMinutes(3));
+        int connected = branch.stream()
+                .filter(index -> !offices.gateways(0).contains(index))
+                .findFirst()
+                .orElseThrow();
+        branch.stream().filter(index -> index != connected).forEach(offices.withoutEgress::add);
+
+        offices.simulation.healAll();
+        if (seed % 5 < 2) {
+            offices.group.join(connected, 0);
+        }
+        offices.settled();
+
+        assertThat(offices.gateways(0)).as(offices.rerun()).containsExactly(connected);
+        offices.awaitVerified(offices.send(0, BYTES, RecipientSet.ALL), allBut(offices, 0), Duration.ofSeconds(20));
+        assertEntered(offices, 0, 1.15);
+    }
+
     @Test
     void threeHubsServeManyBranches() {
         int branches = Integer.getInteger("banyan.branches", 40);

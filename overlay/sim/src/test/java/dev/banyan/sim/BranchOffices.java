@@ -13,7 +13,9 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -28,6 +30,9 @@ final class BranchOffices implements SimReachability, SimTraffic {
     final Simulation simulation;
     final SplittableRandom random;
     final int size;
+
+    /** The members of branches that a firewall keeps from connecting to the hubs. */
+    final Set<Integer> withoutEgress = new TreeSet<>();
 
     private final int hubs;
     private final int branches;
@@ -81,7 +86,7 @@ final class BranchOffices implements SimReachability, SimTraffic {
 
     @Override
     public boolean canDial(int from, int to) {
-        return to < hubs || branchOf(from) == branchOf(to);
+        return (to < hubs && !withoutEgress.contains(from)) || branchOf(from) == branchOf(to);
     }
 
     @Override

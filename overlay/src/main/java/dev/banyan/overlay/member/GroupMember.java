@@ -194,8 +194,9 @@ public final class GroupMember implements Group {
                         member.isDialable() && !connectivityOf(member).isBehindNat());
     }
 
-    /** The names of the members behind NAT in the site of that member, including it; empty unless it is behind NAT itself. */
-    public Set<String> natSiteOf(String name) {
+    /** The names of the members behind NAT in this node's site, including this node; empty unless it is behind NAT itself. */
+    public Set<String> natSite() {
+        String name = features.self;
         SortedMap<String, String> sites = sites();
         String site = sites.getOrDefault(name, "");
         Set<String> names = memberIds().stream()
@@ -211,6 +212,9 @@ public final class GroupMember implements Group {
         return Callbacks.handOver(features.session().unreachablePeers())
                 .thenApply(peers -> peers.stream()
                         .filter(peer -> memberIds().contains(peer))
+                        // Nobody can be expected to open a path into another network behind NAT.
+                        .filter(peer ->
+                                !connectivityOf(peer).isBehindNat() || natSite().contains(peer.name()))
                         .map(NodeId::name)
                         .sorted()
                         .toList());

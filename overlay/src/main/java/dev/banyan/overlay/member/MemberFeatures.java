@@ -31,6 +31,9 @@ import java.util.Optional;
  */
 final class MemberFeatures {
     final String name;
+    /** The name of this node. */
+    final String self;
+
     final NodeServices services;
     final GroupEvents events;
     final Lazy<TransferHistory> history;
@@ -65,7 +68,7 @@ final class MemberFeatures {
             ControlChannel control,
             ControlSystem system) {
         GroupSettings settings = host.settings();
-        String self = host.self().name();
+        this.self = host.self().name();
         int valueBytesMax = settings.state().valueBytesMax();
         this.name = name;
         this.services = services;

@@ -70,7 +70,7 @@ public final class NodeTrust {
                             settings.name(),
                             group.memberIds(),
                             group::publicLinkAddressOf,
-                            group.natSiteOf(settings.name()),
+                            group.natSite(),
                             member -> group.connectivityOf(member).metered()));
         }
     }

@@ -149,7 +149,7 @@ public final class Revocations {
                 .forEach(core ->
                         targets.put(core.name(), new Target(core.name(), Optional.of(core.linkAddress()), false)));
         for (GroupMember group : wiring.groups()) {
-            Set<String> natSite = group.natSiteOf(self);
+            Set<String> natSite = group.natSite();
             for (NodeId member : group.memberIds()) {
                 // The others confirm by visiting the issuer.
                 Optional<String> address = member.isDialable()

@@ -33,6 +33,7 @@ final class AttachParts {
     final Departure departure;
     final PlaceChanges changes;
     final RootClaims claims;
+    final OtherTree otherTree;
     final Reconnect reconnect;
     final Improvement improvement;
     final Admission admission;
@@ -66,6 +67,7 @@ final class AttachParts {
         departure = new Departure(this);
         changes = new PlaceChanges(this);
         claims = new RootClaims(this);
+        otherTree = new OtherTree(this);
         reconnect = new Reconnect(this);
         improvement = new Improvement(this);
         admission = new Admission(this);

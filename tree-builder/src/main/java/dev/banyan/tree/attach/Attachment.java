@@ -90,6 +90,7 @@ public final class Attachment implements TreeProtocol {
         parts.search.tick();
         parts.reconnect.tick();
         parts.claims.tick();
+        parts.otherTree.tick();
         parts.changes.tick();
         parts.idle.tick();
         parts.rootDuty.tick();
@@ -118,6 +119,7 @@ public final class Attachment implements TreeProtocol {
         next = Math.min(next, parts.roster.nextStrikeNanos());
         next = Math.min(next, parts.departure.nextWakeNanos());
         next = Math.min(next, parts.claims.nextWakeNanos());
+        next = Math.min(next, parts.otherTree.nextWakeNanos());
         next = Math.min(next, parts.changes.nextWakeNanos());
         next = Math.min(next, parts.reports.nextWakeNanos());
         next = Math.min(next, parts.idle.nextWakeNanos());

@@ -269,6 +269,12 @@ final class HostInputs implements Input.Visitor<@Nullable Void> {
     }
 
     @Override
+    public @Nullable Void introduced(Input.Introduced input) {
+        parts.otherTree.introduced(input.members());
+        return null;
+    }
+
+    @Override
     public @Nullable Void natTested(Input.NatTested input) {
         parts.reachability.natTested(input.publicAddress());
         return null;

@@ -2,6 +2,7 @@ package dev.banyan.tree.attach;
 
 import dev.banyan.tree.backoff.Backoff;
 import dev.banyan.tree.protocol.Effect;
+import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.PlaceReason;
 import dev.banyan.tree.protocol.TreeEvent.Cause;
@@ -601,7 +602,23 @@ final class ParentSearch {
     }
 
     private boolean isUsable(NodeId node) {
-        return !blocked.contains(node) && !surroundings.isExcluded(node);
+        return !blocked.contains(node) && !surroundings.isExcluded(node) && !isInOwnTree(node);
+    }
+
+    /** Whether this node is leaving its tree for a better one, and the peer has responded that it is in none. */
+    private boolean isInOwnTree(NodeId node) {
+        if (goal == null || goal.cause() != Cause.BETTER_ROOT || place.isRoot() || !answered.contains(node)) {
+            return false;
+        }
+        CandidateTable.Known known = table.get(node);
+        Member own = place.root();
+        return known != null
+                && known.position != null
+                && own != null
+                && known.position
+                        .root()
+                        .filter(root -> root.rank().isBetterThan(own.rank()))
+                        .isEmpty();
     }
 
     /** A node without an ordinary slot compares the free slots of its parent with those of others. */

@@ -54,6 +54,7 @@ final class PeerMessages implements AttachMessage.Visitor {
             return;
         }
         long searchWakeNanos = parts.search.nextWakeNanos();
+        long otherTreeWakeNanos = parts.otherTree.nextWakeNanos();
         parts.claims.answered(from);
         parts.probes.onReply(from, message).ifPresent(peer -> {
             message.localPeers().ifPresent(parts.search::onLocalPeers);
@@ -61,7 +62,9 @@ final class PeerMessages implements AttachMessage.Visitor {
         });
         message.position().root().ifPresent(r -> parts.claims.heardOf(r, from));
         // Whatever here moves a timer of another part to an earlier time also asks for something.
-        timersStand = context.hasNoEffects() && parts.search.nextWakeNanos() == searchWakeNanos;
+        timersStand = context.hasNoEffects()
+                && parts.search.nextWakeNanos() == searchWakeNanos
+                && parts.otherTree.nextWakeNanos() == otherTreeWakeNanos;
     }
 
     @Override

@@ -137,6 +137,7 @@ final class RootClaims {
             Member mine = place.root();
             if (place.isAttached() && mine != null && root.rank().isBetterThan(mine.rank())) {
                 report(root, mine.id());
+                parts.otherTree.heardOf(root, from);
             }
         }
     }

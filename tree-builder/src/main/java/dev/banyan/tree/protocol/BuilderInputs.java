@@ -59,6 +59,11 @@ public abstract class BuilderInputs implements Input.Visitor<Boolean> {
     }
 
     @Override
+    public Boolean introduced(Input.Introduced input) {
+        return false;
+    }
+
+    @Override
     public Boolean natTested(Input.NatTested input) {
         return false;
     }

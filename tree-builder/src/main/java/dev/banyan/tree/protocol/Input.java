@@ -170,6 +170,18 @@ public sealed interface Input {
         }
     }
 
+    /** A seed has named members, which may be in another tree. */
+    record Introduced(List<NodeId> members) implements Input {
+        public Introduced {
+            members = List.copyOf(members);
+        }
+
+        @Override
+        public <R extends @Nullable Object> R accept(Visitor<R> visitor) {
+            return visitor.introduced(this);
+        }
+    }
+
     /** The node wants to leave the group gracefully; answered by the effect Left. */
     record LeaveRequested() implements Input {
         @Override
@@ -211,6 +223,8 @@ public sealed interface Input {
         R siteLabelled(SiteLabelled input);
 
         R natTested(NatTested input);
+
+        R introduced(Introduced input);
 
         R leaveRequested(LeaveRequested input);
     }

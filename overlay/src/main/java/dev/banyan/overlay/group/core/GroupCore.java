@@ -302,6 +302,7 @@ public final class GroupCore {
         begin(now);
         contacts.introduced(members, now);
         updateContacts();
+        tellTree(new Input.Introduced(members));
         finish();
     }
 

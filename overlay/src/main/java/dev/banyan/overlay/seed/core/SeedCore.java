@@ -140,7 +140,7 @@ public final class SeedCore {
         if (event instanceof TreeEvent.Left) {
             searches.remove(group);
         } else if (search != null) {
-            search.treeChanged(nowNanos, event);
+            search.treeChanged(nowNanos, event, !publicAddress().isEmpty());
             if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
                 nat.attached(
                         nowNanos,

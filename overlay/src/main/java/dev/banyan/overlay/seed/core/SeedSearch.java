@@ -16,7 +16,7 @@ import java.util.random.RandomGenerator;
 
 /**
  * Decides whom this node asks for the members of one group, and when. A member without a parent asks a few addresses at a time, with a
- * randomised exponential back-off. A root announces itself periodically. An attached member sends nothing.
+ * randomised exponential back-off. A root announces itself periodically. An attached member sends nothing, unless its tree may be cut off.
  */
 final class SeedSearch {
     static final long ANNOUNCE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
@@ -37,6 +37,9 @@ final class SeedSearch {
 
     /** Requests whose responses are still accepted. */
     private static final int UNANSWERED_MAX = 16;
+
+    /** Responses after which an attached member stops asking: its tree would have merged by then if it had to. */
+    private static final int RESPONSES_WHILE_ATTACHED = 3;
 
     private enum Position {
         SEARCHING,
@@ -62,6 +65,10 @@ final class SeedSearch {
     private int otherTurn;
     private long askNanos;
     private long foundNanos = TreeProtocol.NEVER;
+    private boolean hasFollowedCoreNode;
+
+    /** Positive while this node's tree may be cut off from the seeds. */
+    private int responsesWanted;
 
     SeedSearch(long nowNanos, NodeId self, RandomGenerator random) {
         this.self = self;
@@ -93,15 +100,30 @@ final class SeedSearch {
         contacts = oldestFirst;
     }
 
-    void treeChanged(long nowNanos, TreeEvent event) {
+    void treeChanged(long nowNanos, TreeEvent event, boolean isBehindNat) {
+        if (event instanceof TreeEvent.RootChanged changed) {
+            hasFollowedCoreNode |= !changed.root().isEdge();
+            boolean mayBeCutOff = self.isEdge() && changed.root().isEdge() && (hasFollowedCoreNode || isBehindNat);
+            responsesWanted = mayBeCutOff ? RESPONSES_WHILE_ATTACHED : 0;
+            if (position == Position.ATTACHED) {
+                askNanos = nextWhileAttached(nowNanos);
+            }
+        }
         if (event instanceof TreeEvent.ParentChanged changed && changed.to().isPresent()) {
-            move(Position.ATTACHED, TreeProtocol.NEVER);
+            move(Position.ATTACHED, nextWhileAttached(nowNanos));
         } else if (event instanceof TreeEvent.RootChanged changed
                 && changed.root().equals(self)) {
             move(Position.ROOT, nowNanos);
         } else if (event instanceof TreeEvent.Orphaned && position == Position.ATTACHED) {
             move(Position.SEARCHING, nowNanos + randomised(CONTACTS_PATIENCE_NANOS));
         }
+    }
+
+    /** The root may be unable to reach the seeds although this node can. A small tree's members together ask about as often as the root. */
+    private long nextWhileAttached(long nowNanos) {
+        return responsesWanted > 0
+                ? nowNanos + randomised(ANNOUNCE_EVERY_NANOS * Math.max(2, contacts.size()))
+                : TreeProtocol.NEVER;
     }
 
     private void move(Position to, long nextAskNanos) {
@@ -133,6 +155,10 @@ final class SeedSearch {
             fromOthers = 1;
             // The first announcements follow each other quickly: after a simultaneous start there are many trees.
             askNanos = nowNanos + Math.min(ANNOUNCE_EVERY_NANOS, randomised(BACKOFF.delayNanos(round) * 4));
+        } else if (position == Position.ATTACHED) {
+            fromSeeds = 1;
+            fromOthers = 0;
+            askNanos = nextWhileAttached(nowNanos);
         } else if (answeredInRound) {
             // The node has contacts and is searching among them, so one seed suffices.
             fromSeeds = 1;
@@ -189,6 +215,9 @@ final class SeedSearch {
     /** A node has named members. Returns all that were named in this round, if the group must be told. */
     Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
         answeredInRound = true;
+        if (position == Position.ATTACHED && responsesWanted > 0 && --responsesWanted == 0) {
+            askNanos = TreeProtocol.NEVER;
+        }
         int before = named.size();
         for (NodeId member : members) {
             if (member.isDialable() && !member.name().equals(self.name()) && named.size() < SeedMessage.LIST_MAX) {

@@ -1,0 +1,80 @@
+package dev.banyan.tree.attach;
+
+import dev.banyan.tree.attach.ParentSearch.Goal;
+import dev.banyan.tree.protocol.Member;
+import dev.banyan.tree.protocol.NodeId;
+import dev.banyan.tree.protocol.TreeEvent.Cause;
+import java.time.Duration;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves an edge node with its subtree to a tree with a better root, if its own root does not join that tree. A firewall may let only this node
+ * out. Its former root then finds it as a contact outside the tree, and follows it.
+ */
+final class OtherTree {
+    /** A root that can connect to the other tree needs less. */
+    private static final Duration PATIENCE = Duration.ofSeconds(8);
+
+    private static final int PROBED_MAX = 3;
+
+    private final AttachParts parts;
+    private final AttachContext context;
+    private final Place place;
+
+    /** The better root, and the member that has named it. */
+    private List<NodeId> peers = List.of();
+
+    private @Nullable Member betterRoot;
+    private long moveNanos = Long.MAX_VALUE;
+
+    OtherTree(AttachParts parts) {
+        this.parts = parts;
+        this.context = parts.context;
+        this.place = parts.place;
+    }
+
+    /** The responses show which root these members follow. */
+    void introduced(List<NodeId> members) {
+        if (context.id().isEdge() && place.isAttached() && !place.isRoot()) {
+            members.stream()
+                    .limit(PROBED_MAX)
+                    .forEach(member -> context.send(member, new AttachMessage.ProbeRequest(0)));
+        }
+    }
+
+    /** A member follows a better root than this attached node does. */
+    void heardOf(Member root, NodeId from) {
+        if (context.id().isEdge() && (betterRoot == null || root.rank().isBetterThan(betterRoot.rank()))) {
+            betterRoot = root;
+            peers = root.id().equals(from) ? List.of(from) : List.of(root.id(), from);
+            moveNanos = context.now() + context.jittered(context.patient(PATIENCE));
+        }
+    }
+
+    long nextWakeNanos() {
+        return moveNanos;
+    }
+
+    void tick() {
+        Member better = betterRoot;
+        if (better == null || context.now() < moveNanos) {
+            return;
+        }
+        Member own = place.root();
+        boolean isApart = own != null
+                && better.rank().isBetterThan(own.rank())
+                && place.isAttached()
+                && !place.isRoot()
+                && !parts.departure.isLeaving();
+        if (isApart && parts.search.isActive()) {
+            moveNanos = context.now() + context.settings.probeTimeout().toNanos();
+            return;
+        }
+        betterRoot = null;
+        moveNanos = Long.MAX_VALUE;
+        if (isApart) {
+            parts.search.beginAmong(Goal.once(Cause.BETTER_ROOT, Urgency.JOIN), peers);
+        }
+    }
+}
