@@ -20,7 +20,7 @@ public final class EnrolException extends IOException {
     }
 
     /** False also if a proxy has refused. The kind is then {@code RETRY}, because the issuer has not judged the request. */
-    boolean mayRetry() {
+    public boolean mayRetry() {
         return mayRetry;
     }
 

@@ -103,14 +103,31 @@ final class IssuerCheck {
             findings.add(
                     e.kind() == EnrolResponse.Cause.DENIED
                             ? foreignIdentity("the server at its issuer's address has another key", running)
-                            : new Finding(
-                                    CHECK,
-                                    false,
-                                    "joins and renewals are waiting, but data is not affected: " + e.getMessage()));
+                            : unreachable(settings, e));
         } catch (IOException e) {
             findings.add(new Finding(CHECK, true, String.valueOf(e.getMessage())));
         }
         return findings;
+    }
+
+    private static Finding unreachable(NodeSettings settings, EnrolException failure) {
+        if (settings.stateDirectory()
+                .filter(state -> IssuerDirectory.in(state).exists())
+                .isPresent()) {
+            return new Finding(
+                    CHECK,
+                    false,
+                    "this issuer cannot reach its own address; if a router forwards that address, enable hairpin NAT on it so that machines on this network can join: "
+                            + failure.getMessage());
+        }
+        // A proxy that rejects this node rejects its links too.
+        return failure.kind() == EnrolResponse.Cause.RETRY && !failure.mayRetry()
+                ? new Finding(CHECK, true, String.valueOf(failure.getMessage()))
+                : new Finding(
+                        CHECK,
+                        false,
+                        "joins and renewals are waiting, but transfers do not need the issuer: "
+                                + failure.getMessage());
     }
 
     private static boolean hasTokenOfAnother(Section banyan, IssuerLocation issuer) {

@@ -97,15 +97,15 @@ class ConfigFilesTest {
     }
 
     @Test
-    void thereAreThreeNodesAnEdgeATemplateAndTwoPresets() throws IOException {
+    void thereAreThreeNodesAnEdgeATemplateAndThreePresets() throws IOException {
         assertThat(files().stream().map(file -> file.getFileName().toString()))
                 .containsExactly(
                         "edge-1.conf",
                         "lan.conf",
+                        "metered.conf",
                         "node-1.conf",
                         "node-2.conf",
                         "node-3.conf",
-                        "metered.conf",
                         "node.conf.template",
                         "wan.conf");
     }

@@ -283,6 +283,9 @@ public final class SeedCore {
      */
     public void unreachable(long nowNanos, String address, String cause, SeedFailure failure) {
         obstacles.failed(nowNanos, address, cause, failure);
+        if (searches.values().stream().anyMatch(SeedSearch::mayBeCutOff)) {
+            obstacles.warnIfCutOff(nowNanos, actions);
+        }
         searches.values().forEach(search -> search.unreachable(nowNanos, address));
         tick(nowNanos);
     }

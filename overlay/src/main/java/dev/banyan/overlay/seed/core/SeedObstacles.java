@@ -42,6 +42,11 @@ final class SeedObstacles {
     private long logNanos = TreeProtocol.NEVER;
     private long intervalNanos;
 
+    /** When a member of a group next warns that all its seeds fail. */
+    private long cutOffNanos = TreeProtocol.NEVER;
+
+    private long cutOffIntervalNanos;
+
     SeedObstacles(List<String> seeds) {
         this.seeds = seeds;
     }
@@ -71,9 +76,26 @@ final class SeedObstacles {
         }
     }
 
+    /** Call it after a failure. A member of a group needs no seed, but may be in a tree that is cut off if it reaches none. */
+    void warnIfCutOff(long nowNanos, SeedCore.Actions actions) {
+        if (isWaiting() || seeds.isEmpty() || !obstacles.keySet().containsAll(seeds)) {
+            return;
+        }
+        if (cutOffNanos == TreeProtocol.NEVER) {
+            cutOffIntervalNanos = WARNING_NANOS;
+            cutOffNanos = nowNanos + WARNING_NANOS;
+        } else if (nowNanos >= cutOffNanos) {
+            cutOffIntervalNanos = WarningBackoff.nextIntervalNanos(cutOffIntervalNanos);
+            cutOffNanos = nowNanos + cutOffIntervalNanos;
+            actions.warn(
+                    "reaches none of its seeds, so its tree may be cut off from the rest of its group: " + causes());
+        }
+    }
+
     void answered(String address) {
         obstacles.remove(address);
         if (seeds.contains(address)) {
+            cutOffNanos = TreeProtocol.NEVER;
             responding.add(address);
         }
     }

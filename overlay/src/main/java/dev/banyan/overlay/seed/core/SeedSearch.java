@@ -86,6 +86,11 @@ final class SeedSearch {
         return position == Position.ROOT;
     }
 
+    /** Whether this node's tree has lost its core nodes or is behind NAT, and no seed has shown that it is still connected. */
+    boolean mayBeCutOff() {
+        return responsesWanted > 0;
+    }
+
     /** Whether this node has neither a position in the tree nor an introduction. */
     boolean isWaiting() {
         return !introduced && position == Position.SEARCHING;
@@ -215,7 +220,7 @@ final class SeedSearch {
     /** A node has named members. Returns all that were named in this round, if the group must be told. */
     Optional<List<NodeId>> named(long nowNanos, List<NodeId> members) {
         answeredInRound = true;
-        if (position == Position.ATTACHED && responsesWanted > 0 && --responsesWanted == 0) {
+        if (responsesWanted > 0 && --responsesWanted == 0 && position == Position.ATTACHED) {
             askNanos = TreeProtocol.NEVER;
         }
         int before = named.size();

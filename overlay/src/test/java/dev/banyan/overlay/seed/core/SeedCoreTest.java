@@ -56,6 +56,21 @@ class SeedCoreTest {
     }
 
     @Test
+    void aRootThatHasLostTheCoreNodesWarnsIfItsSeedsKeepFailing() {
+        SeedCore core = edgeNode(List.of("s:1"), List.of());
+        answer(core, 0, List.of(SEED));
+        core.treeChanged(now, GROUP, new TreeEvent.RootChanged(SEED));
+        core.treeChanged(now, GROUP, new TreeEvent.RootChanged(SELF));
+        for (int i = 0; i < 4; i++) {
+            assertThat(warnings).isEmpty();
+            core.unreachable(now, "s:1", "the proxy rejected the password", SeedFailure.SLOW);
+            run(core, 10);
+        }
+
+        assertThat(warnings).singleElement().asString().contains("may be cut off", "the proxy rejected the password");
+    }
+
+    @Test
     void aSeedThatHasJustRestartedDoesNotMakeANewcomerFoundASecondTree() {
         SeedCore core = edgeNode(List.of("s:1", "s:2"), List.of());
         answer(core, 0, List.of());

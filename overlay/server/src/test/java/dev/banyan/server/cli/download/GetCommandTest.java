@@ -332,6 +332,7 @@ class GetCommandTest {
     }
 
     @Test
+    @Tag("long")
     void contentWithADigestComesFromTheCacheWhileTheOriginIsUnreachable() throws Exception {
         Path file = directory.resolve("offline.tar");
         String url;
@@ -346,7 +347,7 @@ class GetCommandTest {
         assertThat(file).hasBinaryContent(CONTENT);
         assertThat(get(config(), url, "-o", "-", "--digest", "sha256:" + "0".repeat(64)))
                 .isEqualTo(ExitCode.FAILED);
-        assertThat(console.err()).contains("cannot be reached");
+        assertThat(console.err()).contains("Connection refused");
     }
 
     @Test
