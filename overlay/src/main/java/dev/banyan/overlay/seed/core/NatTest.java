@@ -39,7 +39,11 @@ final class NatTest {
     private String publicAddress = "";
     private String askedSeed = "";
     private @Nullable Pending pending;
-    private boolean repeating;
+
+    /** Whether the last check has had no response. */
+    private boolean unanswered;
+
+    private long retryNanos;
     private long intervalNanos;
     private long checkNanos = TreeProtocol.NEVER;
 
@@ -85,15 +89,17 @@ final class NatTest {
             reachable();
             return false;
         }
-        if (host.isEmpty() && state == State.UNTESTED) {
-            askedSeed = seed;
-            checkNanos = TreeProtocol.NEVER;
+        if (host.isEmpty()) {
+            askedSeed = state == State.UNTESTED ? seed : askedSeed;
+            unanswered = false;
+            checkNanos = state == State.UNTESTED ? TreeProtocol.NEVER : nextRepeat(nowNanos);
+            return false;
         }
-        if (host.isEmpty() || (state == State.BEHIND_NAT && host.equals(publicAddress) && !repeating)) {
+        if (state == State.BEHIND_NAT && host.equals(publicAddress) && !unanswered) {
             return false;
         }
         askedSeed = seed;
-        repeating = false;
+        unanswered = false;
         pending = new Pending(host, nowNanos + WAIT_NANOS);
         return true;
     }
@@ -128,17 +134,25 @@ final class NatTest {
                 state = State.BEHIND_NAT;
                 publicAddress = awaited.publicAddress();
                 pending = null;
-                checkNanos = nowNanos + randomised(metered ? REPEAT.maxNanos() : intervalNanos);
+                checkNanos = nextRepeat(nowNanos);
             }
             return false;
         }
         if (nowNanos < checkNanos) {
             return false;
         }
-        repeating = true;
-        intervalNanos = (state == State.UNTESTED ? RETRY : REPEAT).nextNanos(intervalNanos);
-        checkNanos = nowNanos + randomised(intervalNanos);
+        if (state == State.BEHIND_NAT && !unanswered) {
+            intervalNanos = REPEAT.nextNanos(intervalNanos);
+        }
+        // After a change of address, a check can leave on a connection that is dead.
+        retryNanos = unanswered ? RETRY.nextNanos(retryNanos) : RETRY.firstNanos();
+        unanswered = true;
+        checkNanos = nowNanos + randomised(retryNanos);
         return true;
+    }
+
+    private long nextRepeat(long nowNanos) {
+        return nowNanos + randomised(metered ? REPEAT.maxNanos() : intervalNanos);
     }
 
     long nextWakeNanos() {

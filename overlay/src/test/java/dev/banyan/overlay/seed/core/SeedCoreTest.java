@@ -277,6 +277,17 @@ class SeedCoreTest {
     }
 
     @Test
+    void aCheckWithoutAResponseIsRepeatedWithinSeconds() {
+        SeedCore core = translatedNode();
+        while (checks.isEmpty()) {
+            run(core, 1);
+        }
+        run(core, 13);
+
+        assertThat(checks).hasSizeGreaterThanOrEqualTo(3);
+    }
+
+    @Test
     void aLateConnectionCorrectsTheResult() {
         SeedCore core = translatedNode();
         run(core, 2);
