@@ -116,7 +116,7 @@ final class AcceptStage implements Stage, OfferedLink {
         }
         boolean isForOtherName = !said.isFor(self) && !said.to().name().equals(self.name());
         misdirected = isForOtherName && runtime.mayBeMisdirected(said);
-        if (said.from().name().equals(self.name()) && !misdirected) {
+        if (said.from().name().equals(self.name()) && !isForOtherName) {
             throw new HandshakeException(
                     LinkReason.SELF,
                     said.from() + " connected to " + self

@@ -25,6 +25,7 @@ import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.Member;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Rank;
+import dev.banyan.tree.protocol.Site;
 import dev.banyan.tree.protocol.WireVersions;
 import java.io.IOException;
 import java.io.NotSerializableException;
@@ -149,7 +150,8 @@ class ControlMessagesTest {
                 new TreeMail(
                         PEER,
                         SELF,
-                        new AttachMessage.RootProbe(new Member(PEER, new Rank(1, 2, PEER), 3, "127.0.0.1:4002"))),
+                        new AttachMessage.RootProbe(
+                                new Member(PEER, new Rank(1, 2, PEER), 3, "127.0.0.1:4002", Optional.of(Site.NONE)))),
                 new Membership.Hailed(asker.narrow(), "10.0.0.8:7350", size, greeting),
                 new Membership.HailAnswered("10.0.0.8:7350", size, greeting, Optional.of(1_700_000_000_000L)),
                 new Membership.GroupsAsked(asker.narrow()),
@@ -184,7 +186,7 @@ class ControlMessagesTest {
                                 List.of(new SurveyMail.Option("a", "FORMER", 3, 4, 5))))))));
     }
 
-    /** Each line has the serializer's identifier, the manifest and the bytes. */
+    /** Each line has the serializer's identifier, the manifest and the bytes. A message that has gained an optional field since also has its current bytes. */
     @Test
     void mailIsWrittenAndReadAsPekkosJacksonSerializerWroteIt() throws IOException {
         List<String> lines =
@@ -200,7 +202,7 @@ class ControlMessagesTest {
             assertThat(mail()).contains(read);
             assertThat(serializer.identifier()).hasToString(fields[0]);
             assertThat(Serializers.manifestFor(serializer, read)).isEqualTo(fields[1]);
-            assertThat(written(read)).isEqualTo(bytes);
+            assertThat(HexFormat.of().formatHex(written(read))).isEqualTo(fields[fields.length - 1]);
         });
     }
 
