@@ -39,7 +39,7 @@ final class NatMembers {
     /** Returns the oldest member of each site that shares a network with the asker's, other than the asker. */
     List<NodeId> near(Site site, NodeId asker) {
         Map<Site, NodeId> oldest = new LinkedHashMap<>();
-        byNetwork.getOrDefault(site.network(), Map.of()).forEach((member, its) -> {
+        byNetwork.getOrDefault(site.network(), Collections.emptyMap()).forEach((member, its) -> {
             if (!member.name().equals(asker.name())) {
                 oldest.putIfAbsent(its, member);
             }

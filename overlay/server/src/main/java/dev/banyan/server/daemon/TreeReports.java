@@ -6,6 +6,8 @@ import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.server.admin.json.Reachability;
 import dev.banyan.server.admin.json.TreeReport;
+import dev.banyan.tree.protocol.Connectivity;
+import dev.banyan.tree.protocol.NodeId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -27,7 +29,7 @@ final class TreeReports {
     /** Returns the reachability of the members by name, without their relays. Queries nobody. */
     static Map<String, Reachability> reachability(GroupMember group) {
         Map<String, Reachability> byName = new TreeMap<>();
-        group.memberIds().forEach(id -> byName.put(id.name(), Reachability.of(id, group.connectivityOf(id))));
+        group.memberIds().forEach(id -> byName.put(id.name(), reachability(id, group.connectivityOf(id))));
         return byName;
     }
 
@@ -124,5 +126,15 @@ final class TreeReports {
                 role == null ? null : role.text(),
                 site.isEmpty() ? null : site,
                 reachability);
+    }
+
+    /** Returns the reachability of a member, without its relay. */
+    private static Reachability reachability(NodeId member, Connectivity connectivity) {
+        if (!member.isDialable()) {
+            return new Reachability(Reachability.OUTBOUND, null, connectivity.metered(), null);
+        }
+        return connectivity.isBehindNat()
+                ? new Reachability(Reachability.NAT, connectivity.publicAddress(), connectivity.metered(), null)
+                : new Reachability(Reachability.DIRECT, null, connectivity.metered(), null);
     }
 }

@@ -80,11 +80,11 @@ final class Detours {
                 continue;
             }
             for (int parent : seats.get(index).parents()) {
+                // Only the end that the plan names dials, even if the other one is presumed to be able to again.
                 boolean isUsable = parent != StripePlan.NO_PARENT
-                        && (reachability.canDial(child, seats.get(parent).node())
-                                || (seats.get(parent).dials(index)
-                                        && reachability.canDial(
-                                                seats.get(parent).node(), child)));
+                        && (seats.get(parent).dials(index)
+                                ? reachability.canDial(seats.get(parent).node(), child)
+                                : reachability.canDial(child, seats.get(parent).node()));
                 if (!isUsable) {
                     return true;
                 }

@@ -120,6 +120,20 @@ class DetoursTest {
     }
 
     @Test
+    void theRecipientDialsAgainIfItsFailureIsForgottenAndTheSenderFails() {
+        addMembers(false);
+        StripePlanner planner = planner(A2);
+        failures.add(new FailedDial(B2, A2));
+        plan(planner, A2, B2);
+
+        failures.set(0, new FailedDial(A2, B2));
+
+        assertThat(planner.isDue(participants(planner, A2, B2))).isTrue();
+        assertThat(Routing.of(plan(planner, A2, B2), A2, Site.NONE).dialledChildren())
+                .isEmpty();
+    }
+
+    @Test
     void aMemberOfAnEarlierReleaseIsNotExpectedToDialItsChild() {
         addMembers(false);
         roster.put(

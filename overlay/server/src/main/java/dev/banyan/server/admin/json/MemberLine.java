@@ -4,7 +4,6 @@ import dev.banyan.overlay.MemberInfo;
 import dev.banyan.overlay.NodeRole;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.status.NodeStatus;
-import dev.banyan.tree.protocol.Site;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -79,7 +78,7 @@ public record MemberLine(
 
     /** Whether its site was inferred from its public address. */
     public boolean hasNatSite() {
-        return needsRelay() && site != null && new Site(site, true).isNatSite();
+        return needsRelay() && site != null && site.startsWith(Reachability.NAT + "-");
     }
 
     /** Fills in the members' relays from a report of their tree. */

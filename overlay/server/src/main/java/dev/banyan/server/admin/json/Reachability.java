@@ -1,7 +1,5 @@
 package dev.banyan.server.admin.json;
 
-import dev.banyan.tree.protocol.Connectivity;
-import dev.banyan.tree.protocol.NodeId;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,16 +19,6 @@ public record Reachability(
     public static final String DIRECT = "direct";
     public static final String NAT = "nat";
     public static final String OUTBOUND = "outbound";
-
-    /** Returns the reachability of a member, without its relay. */
-    public static Reachability of(NodeId member, Connectivity connectivity) {
-        if (!member.isDialable()) {
-            return new Reachability(OUTBOUND, null, connectivity.metered(), null);
-        }
-        return connectivity.isBehindNat()
-                ? new Reachability(NAT, connectivity.publicAddress(), connectivity.metered(), null)
-                : new Reachability(DIRECT, null, connectivity.metered(), null);
-    }
 
     /** Whether members on other networks cannot connect to the member. */
     public boolean needsRelay() {
