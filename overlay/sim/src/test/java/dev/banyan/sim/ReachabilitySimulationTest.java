@@ -24,7 +24,7 @@ class ReachabilitySimulationTest {
         return SimGroups.seeds(60);
     }
 
-    /** Each direction of each pair is open by chance. The core nodes reach each other, and each edge node reaches at least one of them. */
+    /** Allows each direction of each pair with one random probability. The core nodes reach each other, and each edge node reaches at least one of them. */
     private static SimReachability firewalls(SplittableRandom random, int cores, int size) {
         double openShare = random.nextDouble();
         boolean[][] open = new boolean[size][size];

@@ -196,15 +196,18 @@ public final class GroupMember implements Group {
 
     /** The names of the members behind NAT in this node's site, including this node; empty unless it is behind NAT itself. */
     public Set<String> natSite() {
-        String name = features.self;
+        if (memberIds().stream()
+                .noneMatch(member -> member.name().equals(features.self)
+                        && connectivityOf(member).isBehindNat())) {
+            return Set.of();
+        }
         SortedMap<String, String> sites = sites();
-        String site = sites.getOrDefault(name, "");
-        Set<String> names = memberIds().stream()
+        String site = sites.getOrDefault(features.self, "");
+        return memberIds().stream()
                 .filter(member -> site.equals(sites.getOrDefault(member.name(), ""))
                         && connectivityOf(member).isBehindNat())
                 .map(NodeId::name)
                 .collect(Collectors.toSet());
-        return names.contains(name) ? names : Set.of();
     }
 
     /** The sorted names of the current members that this node could not dial for a transfer in the last hour. */

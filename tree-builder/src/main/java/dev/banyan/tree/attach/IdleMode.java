@@ -37,7 +37,7 @@ final class IdleMode {
     private final RootDuty rootDuty;
     private final long afterNanos;
 
-    /** What the parent has announced, or what this root has decided. */
+    /** The heartbeat rate that the parent has announced; on the root, the rate that it has selected. */
     private Pace given = FULL_RATE;
 
     private Optional<Input.Activity> lasting = Optional.empty();

@@ -167,7 +167,7 @@ final class Place {
         return factor * context.settings.beaconTimeout().toNanos() + slackNanos();
     }
 
-    /** What an idle tree adds to the timeout. That of a slower rate applies until the first beacon at the new rate has arrived. */
+    /** The extension of the heartbeat timeout in an idle tree. After the rate increases, the previous extension applies until the next heartbeat. */
     long slackNanos() {
         return Math.max(
                 slackNanos(idleIntervalNanos), context.now() - beaconAge() < pacedAtNanos ? formerSlackNanos : 0);

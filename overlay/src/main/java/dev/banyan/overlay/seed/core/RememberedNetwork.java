@@ -3,7 +3,7 @@ package dev.banyan.overlay.seed.core;
 import java.util.List;
 
 /**
- * What a node saves for its next start, when its seeds may be unreachable.
+ * The contacts and the public address that a node persists, because its seeds may be unreachable at its next start.
  *
  * @param contacts link addresses of members
  * @param publicAddress see {@link SeedCore#publicAddress}

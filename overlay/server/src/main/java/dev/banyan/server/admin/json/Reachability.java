@@ -3,9 +3,9 @@ package dev.banyan.server.admin.json;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who can connect to a member.
+ * The networks from which a member accepts connections.
  *
- * @param kind {@value #NAT} if only its local network can, {@value #OUTBOUND} if nobody can, and otherwise {@value #DIRECT}
+ * @param kind {@value #NAT} for its local network only, {@value #OUTBOUND} for none, and otherwise {@value #DIRECT}
  * @param publicAddress the IP address of its NAT router; null unless the kind is {@value #NAT}
  * @param metered its value of {@code banyan.link.metered}
  * @param relay its nearest direct ancestor in the tree, through which it receives from other networks; null if it is
