@@ -82,6 +82,9 @@ class NodeProcessesTest {
                 .awaitTransfer("its end", file, t -> t.path("state").asText().equals("COMPLETE"));
         JsonNode transfer = victim.node().transfer(file);
         assertThat(transfer.path("resumedBytes").asLong()).isPositive();
+        assertThat(transfer.path("bytesReceived").asLong()
+                        - transfer.path("duplicateBytes").asLong())
+                .isEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
         assertThat(transfer.path("bytesReceived").asLong())
                 .isLessThanOrEqualTo(FILE_BYTES - transfer.path("resumedBytes").asLong());
     }
