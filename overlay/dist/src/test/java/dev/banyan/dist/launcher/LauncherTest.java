@@ -5,9 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.dist.launcher.Checkout.Result;
 import dev.banyan.dist.launcher.Checkout.Running;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -53,6 +56,23 @@ class LauncherTest {
                         "*",
                         checkout.root.toRealPath().toString());
         assertThat(checkout.has("target/banyan/build.log")).isTrue();
+    }
+
+    @Test
+    void aNodeKeepsTheOptimizingCompilerForMethodsThatThisJdkHas() throws Exception {
+        String options = checkout.run("node").out();
+
+        assertThat(options).doesNotContain("TieredStopAtLevel");
+        List<MatchResult> named = Pattern.compile("CompileThresholdScaling,(sun[\\w.]+)::(\\w+),")
+                .matcher(options)
+                .results()
+                .toList();
+        assertThat(named).isNotEmpty();
+        for (MatchResult method : named) {
+            assertThat(Class.forName(method.group(1)).getDeclaredMethods())
+                    .extracting(Method::getName)
+                    .contains(method.group(2));
+        }
     }
 
     @Test
