@@ -44,7 +44,7 @@ final class ChunkIntake {
         this.nanoClock = parts.wiring().nanoClock();
         this.allocator = parts.wiring().allocator();
         this.calls = parts.driver()::batch;
-        this.checksAtOnce = header.chunkBytes() <= parts.wiring().settings().checkAtOnceBytes();
+        this.checksAtOnce = parts.wiring().settings().checksAtOnce(header.fileBytes(), header.chunkBytes());
     }
 
     /** Takes over the reference to a received payload; the answer is the handle by which the core speaks of it. */

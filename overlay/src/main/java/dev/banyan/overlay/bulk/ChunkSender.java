@@ -193,8 +193,8 @@ final class ChunkSender {
     }
 
     private void compressDone(int index, ByteBuf plain, Optional<ByteBuf> result) {
+        policy.attempted(plain.readableBytes(), result.isPresent());
         plain.release();
-        policy.attempted(result.isPresent());
         List<Outgoing> waiting = takeWaiting(compressing, index);
         result.ifPresent(frame -> {
             memory.heatCompressed(index, frame);

@@ -13,8 +13,8 @@ final class CompressionPolicy {
 
     private static final long SAMPLE_BYTES = SLOW_BITS_PER_SECOND / Byte.SIZE * SAMPLE_NANOS / 1_000_000_000;
 
-    /** After every so many incompressible chunks in a row, one more is skipped between attempts. */
-    private static final int FAILURES_PER_SKIP = 4;
+    /** For every so many incompressible bytes in a row, one more chunk is skipped between attempts. */
+    private static final long FAILED_BYTES_PER_SKIP = 256 * 1024;
 
     private static final int SKIPS_MAX = 15;
 
@@ -24,7 +24,7 @@ final class CompressionPolicy {
     private long waitedNanos;
     private long sentBytes;
     private boolean slow;
-    private int failures;
+    private long failedBytes;
     private int skips;
 
     CompressionPolicy(PatchMode mode) {
@@ -75,12 +75,12 @@ final class CompressionPolicy {
 
     /** Whether to try the next chunk. Incompressible content is only sampled. */
     boolean attemptsNext() {
-        boolean attempts = skips >= failures / FAILURES_PER_SKIP;
+        boolean attempts = skips >= failedBytes / FAILED_BYTES_PER_SKIP;
         skips = attempts ? 0 : skips + 1;
         return attempts;
     }
 
-    void attempted(boolean saved) {
-        failures = saved ? 0 : Math.min(failures + 1, SKIPS_MAX * FAILURES_PER_SKIP);
+    void attempted(int plainBytes, boolean saved) {
+        failedBytes = saved ? 0 : Math.min(failedBytes + plainBytes, SKIPS_MAX * FAILED_BYTES_PER_SKIP);
     }
 }

@@ -32,6 +32,8 @@ public final class LinkCounters {
     private final LongAdder ignored = new LongAdder();
     private final AtomicInteger sockets = new AtomicInteger();
     private final AtomicInteger socketsMax = new AtomicInteger();
+    private final AtomicInteger lanLinks = new AtomicInteger();
+    private final AtomicInteger otherLinks = new AtomicInteger();
     private final LoopStalls stalls = new LoopStalls();
     private final PeerCounters peers;
 
@@ -105,6 +107,18 @@ public final class LinkCounters {
     /** Follows {@link #socketOpened} for an accepted socket, once it is registered. */
     void countUntilClosed(Channel channel) {
         channel.closeFuture().addListener(closed -> sockets.decrementAndGet());
+    }
+
+    /** Whether there are open tree links, and all of them stay within this node's LAN. False where the kernel does not report round-trip times. */
+    public boolean hasOnlyLanNeighbours() {
+        return lanLinks.get() > 0 && otherLinks.get() == 0;
+    }
+
+    /** Counts a tree link until its socket is closed. */
+    void countTreeLink(Channel channel, boolean isOnLan) {
+        AtomicInteger links = isOnLan ? lanLinks : otherLinks;
+        links.incrementAndGet();
+        channel.closeFuture().addListener(closed -> links.decrementAndGet());
     }
 
     /** Connections that came in. */

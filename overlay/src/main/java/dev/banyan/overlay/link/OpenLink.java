@@ -94,6 +94,9 @@ final class OpenLink implements Link, Stage {
             connection.carryFiles();
         }
 
+        if (terms.kind() instanceof LinkKind.Tree) {
+            runtime.counters().countTreeLink(connection.channel(), TcpOptions.isOnLan(connection.channel()));
+        }
         TcpInfo info = bulk ? TcpOptions.info(connection.channel()) : null;
         this.socket = info == null || info.sentBytes() == 0
                 ? null

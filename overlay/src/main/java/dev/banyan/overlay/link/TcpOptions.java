@@ -38,6 +38,12 @@ final class TcpOptions {
         }
     }
 
+    /** Whether the peer is known to be on this host or its LAN. The round trip of a tunnelled link ends at the proxy. */
+    static boolean isOnLan(Channel channel) {
+        TcpInfo info = info(channel);
+        return info != null && info.isLocal() && ProxyTunnel.of(channel) == null;
+    }
+
     /** Selects a congestion control algorithm, and returns whether the kernel accepted it. */
     static boolean congestionControl(Channel channel, String name) {
         return set(

@@ -2,6 +2,7 @@ package dev.banyan.overlay.member;
 
 import dev.banyan.overlay.fetch.Fetches;
 import dev.banyan.overlay.group.GroupContext;
+import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.patch.Patches;
 import dev.banyan.overlay.release.Releases;
@@ -50,7 +51,7 @@ final class SessionTransfers {
         this.sender = new Lazy<>(() -> new FileSender(
                 wiring,
                 transfers,
-                new KnownMembers(parts.member()),
+                new KnownMembers(parts.member(), group.host()),
                 parts.releases().stamps(),
                 patches.offers()));
     }
@@ -71,7 +72,13 @@ final class SessionTransfers {
         return fetches.get();
     }
 
-    private record KnownMembers(MemberFeatures member) implements FileSender.Members {
+    private record KnownMembers(MemberFeatures member, GroupHost host) implements FileSender.Members {
+        @Override
+        public boolean areOnLan() {
+            return host.settings().siteLabel().of(host.settings().labels()).isNone()
+                    && host.links().counters().hasOnlyLanNeighbours();
+        }
+
         @Override
         public int count() {
             return member.members.all().size();

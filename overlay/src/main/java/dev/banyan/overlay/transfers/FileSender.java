@@ -63,6 +63,9 @@ public final class FileSender implements ReleaseSender {
         /** Their number, including this node. */
         int count();
 
+        /** Whether this node has no site label, and has links only to its own LAN. */
+        boolean areOnLan();
+
         /** See {@link Recipients#resolve}. */
         List<String> resolve(List<String> recipients);
 
@@ -436,6 +439,13 @@ public final class FileSender implements ReleaseSender {
                 : settings.stripesForSome(fileBytes, recipients.size());
     }
 
+    private int firstChunkBytes(long fileBytes, int stripes, RecipientSet recipients) {
+        return members.areOnLan()
+                ? settings.preferredChunkBytesOnLan(
+                        fileBytes, stripes, recipients.areAll() ? members.count() - 1 : recipients.size())
+                : settings.preferredChunkBytes(fileBytes, stripes);
+    }
+
     /** Whether this node has sent a file of that name before. Records the name, except in a dry run. */
     private boolean isSentAgain(String fileName, boolean rehearsal) {
         synchronized (sentNames) {
@@ -469,7 +479,7 @@ public final class FileSender implements ReleaseSender {
                     || (source.sizeBytes() >= TransferHeader.REUSE_BYTES_MIN && patches.hasSent(fileName));
             int preferred = isAgain
                     ? settings.preferredChunkBytesAgain(source.sizeBytes(), stripes)
-                    : settings.preferredChunkBytes(source.sizeBytes(), stripes);
+                    : firstChunkBytes(source.sizeBytes(), stripes, recipients);
             int chunk = TransferHeader.chunkBytesFor(
                     source.sizeBytes(),
                     kind.isDirectory() ? Math.min(preferred, DIRECTORY_CHUNK_BYTES_MAX) : preferred);

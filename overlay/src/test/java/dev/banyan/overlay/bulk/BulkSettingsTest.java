@@ -29,6 +29,16 @@ class BulkSettingsTest {
     }
 
     @Test
+    void theEventLoopVerifiesLargerChunksOnlyOfSmallFiles() {
+        BulkSettings settings = BulkSettings.from(Section.at(ConfigFactory.load(), "banyan.bulk"));
+
+        assertThat(settings.checksAtOnce(1L << 30, 64 << 10)).isTrue();
+        assertThat(settings.checksAtOnce(64 << 20, 256 << 10)).isTrue();
+        assertThat(settings.checksAtOnce(64 << 20, 512 << 10)).isFalse();
+        assertThat(settings.checksAtOnce(80 << 20, 256 << 10)).isFalse();
+    }
+
+    @Test
     void errorsNameTheKey() {
         var wrong = ConfigFactory.parseString("banyan.bulk.inbox-bytes = 5").withFallback(ConfigFactory.load());
         assertThatThrownBy(() -> BulkSettings.from(Section.at(wrong, "banyan.bulk")))

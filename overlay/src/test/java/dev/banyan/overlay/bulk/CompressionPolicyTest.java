@@ -44,16 +44,21 @@ class CompressionPolicyTest {
 
     @Test
     void incompressibleContentIsSampledUntilAChunkShrinks() {
-        assertThat(attempts(10_000, false)).isBetween(600, 700);
-        assertThat(attempts(100, true)).isGreaterThanOrEqualTo(85);
+        assertThat(attempts(10_000, 64 << 10, false)).isBetween(600, 700);
+        assertThat(attempts(100, 64 << 10, true)).isGreaterThanOrEqualTo(85);
     }
 
-    private int attempts(int chunks, boolean compressible) {
+    @Test
+    void largeIncompressibleChunksAreSkippedSooner() {
+        assertThat(attempts(256, 256 << 10, false)).isBetween(16, 25);
+    }
+
+    private int attempts(int chunks, int chunkBytes, boolean compressible) {
         int attempts = 0;
         for (int i = 0; i < chunks; i++) {
             if (policy.attemptsNext()) {
                 attempts++;
-                policy.attempted(compressible);
+                policy.attempted(chunkBytes, compressible);
             }
         }
         return attempts;

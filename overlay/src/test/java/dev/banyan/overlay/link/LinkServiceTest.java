@@ -21,6 +21,7 @@ import dev.banyan.tree.protocol.WireVersions;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.epoll.Epoll;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -109,6 +110,31 @@ class LinkServiceTest {
             assertThat(dialled.stream().flatMap(recorder -> recorder.threads.stream()))
                     .allMatch(thread ->
                             thread == dialled.get(0).threads.iterator().next());
+        }
+    }
+
+    @Test
+    void onlyOpenTreeLinksShowThatTheNeighboursAreOnALan() {
+        try (Node a = new Node("a", "");
+                Node b = new Node("b", "")) {
+            open(a, b, BULK);
+            assertThat(a.service.counters().hasOnlyLanNeighbours()).isFalse();
+
+            Recorder tree = open(a, b, TREE);
+            assertThat(a.service.counters().hasOnlyLanNeighbours()).isEqualTo(Epoll.isAvailable());
+
+            tree.link().close("done");
+            await().until(() -> !a.service.counters().hasOnlyLanNeighbours());
+        }
+    }
+
+    @Test
+    void neighboursAreNotTakenToBeOnALanWithoutTheKernelsRoundTripTime() {
+        try (Node a = new Node("a", "transport = nio");
+                Node b = new Node("b", "transport = nio")) {
+            open(a, b, TREE);
+
+            assertThat(a.service.counters().hasOnlyLanNeighbours()).isFalse();
         }
     }
 

@@ -64,6 +64,11 @@ class FileSenderTest {
 
     private static final class TwoMembers implements FileSender.Members {
         @Override
+        public boolean areOnLan() {
+            return false;
+        }
+
+        @Override
         public List<String> unreachable() {
             return List.of();
         }
