@@ -117,6 +117,8 @@ final class EffectRunner implements StreamHost {
 
     @Override
     public void deliver(LiveEffect.Deliver effect) {
+        // A listener may run on this thread, and must not delay the members below.
+        ports.flushData();
         applications.withSubscriber(
                 effect.subscription(),
                 subscriber -> subscriber.delivered(

@@ -72,6 +72,8 @@ final class LinkPorts {
     private final ByteBufAllocator allocator;
     private final int unsentLimitBytes;
     private final Map<Integer, Port> byNumber = new HashMap<>();
+    /** The ports that were given data since the last {@link #flushData}, each at most once. */
+    private final ArrayDeque<Port> withData = new ArrayDeque<>();
 
     LinkPorts(LiveCodec codec, ByteBufAllocator allocator, int unsentLimitBytes) {
         this.codec = codec;
@@ -92,6 +94,7 @@ final class LinkPorts {
     void close(int number) {
         Port port = byNumber.remove(number);
         if (port != null) {
+            withData.remove(port);
             port.dropBacklog();
         }
     }
@@ -130,8 +133,18 @@ final class LinkPorts {
             port.enqueue(new Queued(LiveCodec.LIVE_DATA, header, parts, bytes));
         } else {
             port.link.send(LiveCodec.LIVE_DATA, header, parts);
+            if (!withData.contains(port)) {
+                withData.add(port);
+            }
         }
         return isFull(port);
+    }
+
+    /** Hands the data of {@link #sendData} to the sockets now, instead of at the end of the event loop's turn. */
+    void flushData() {
+        for (Port port = withData.poll(); port != null; port = withData.poll()) {
+            port.link.flush();
+        }
     }
 
     /** Hands what the full links have got to their sockets. Calls with each port of which the core believes too much to be unsent. */

@@ -268,7 +268,7 @@ class LiveShellTest {
     }
 
     /** Takes what it is told of a stream that this node publishes; grants each time a little more than it got. */
-    private static final class Reader implements SubscriberListener {
+    private static class Reader implements SubscriberListener {
         private final Random random = new Random(1);
         private final ByteBuf read = Unpooled.buffer();
         private @Nullable IncomingStreams stream;
@@ -413,6 +413,32 @@ class LiveShellTest {
 
         assertThat(atOnce).isBetween(4L * UNSENT_LIMIT, 8L * UNSENT_LIMIT);
         await().until(() -> onLoop(() -> link.taken + link.unsent == message.length));
+    }
+
+    @Test
+    void aMessageReachesTheSocketOfAChildBeforeALocalSubscriber() throws Exception {
+        byte[] message = ByteBuffer.allocate(100)
+                .putInt(100 - MessageFormat.HEADER_BYTES)
+                .array();
+        CompletableFuture<Long> takenAtDelivery = new CompletableFuture<>();
+        Reader reader = new Reader() {
+            @Override
+            public void delivered(StreamId of, ByteBuf bytes) {
+                takenAtDelivery.complete(link.taken);
+                super.delivered(of, bytes);
+            }
+        };
+        becomeRoot();
+        reader.from(shell.subscribe("topic", StartAt.EARLIEST, SlowPolicy.BLOCK, reader));
+        OutgoingStream publisher = shell.publish("topic", new Writer());
+        open(LinkRole.CHILD);
+        takenAfter(new LiveFrame.Report(
+                0, List.of(), List.of(new SubscriberCount("topic", 1, false)), List.of(), List.of()));
+        takenAfter(new LiveFrame.Grant(1, 0, UNSENT_LIMIT));
+
+        publisher.write(Unpooled.wrappedBuffer(message));
+
+        assertThat(takenAtDelivery.get(SOON.toSeconds(), TimeUnit.SECONDS)).isEqualTo(message.length);
     }
 
     @Test
