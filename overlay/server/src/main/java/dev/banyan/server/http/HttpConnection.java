@@ -18,7 +18,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -37,7 +36,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private final Channel channel;
     private final HttpLimits limits;
     private final ConnectionLimit connections;
-    private final ThreadPoolExecutor workers;
+    private final Workers workers;
     private final HttpHandler handler;
     private final RequestBodies bodies;
     private final Queue<HttpExchange> pipelined = new ArrayDeque<>();
@@ -55,7 +54,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             Channel channel,
             HttpLimits limits,
             ConnectionLimit connections,
-            ThreadPoolExecutor workers,
+            Workers workers,
             HttpHandler handler,
             RequestBodies bodies) {
         this.channel = channel;
@@ -71,7 +70,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             Channel channel,
             HttpLimits limits,
             ConnectionLimit connections,
-            ThreadPoolExecutor workers,
+            Workers workers,
             HttpHandler handler,
             RequestBodies bodies) {
         HttpConnection connection = new HttpConnection(channel, limits, connections, workers, handler, bodies);

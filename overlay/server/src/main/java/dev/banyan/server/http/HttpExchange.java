@@ -124,6 +124,23 @@ public final class HttpExchange {
      * @throws IOException if the client has disconnected
      */
     public void respond(int status, long bodyBytes) throws IOException {
+        commit(status, bodyBytes);
+        send(response);
+    }
+
+    /** As {@link #respond(int, long)} and then {@link #write}, with one write to the socket. */
+    @SuppressWarnings("FutureReturnValueIgnored") // the write of the body fails too
+    public void respond(int status, long bodyBytes, byte[] first, int length) throws IOException {
+        commit(status, bodyBytes);
+        if (hasBody && length > 0) {
+            channel.write(response);
+            write(first, length);
+        } else {
+            send(response);
+        }
+    }
+
+    private void commit(int status, long bodyBytes) {
         if (isCommitted) {
             throw new IllegalStateException("the status has already been sent");
         }
@@ -143,13 +160,11 @@ public final class HttpExchange {
         if (!keepAlive) {
             response.headers().set(HttpHeaderNames.CONNECTION, "close");
         }
-        send(response);
     }
 
     /** Sends a response whose body is in memory. */
     public void respond(int status, byte[] body) throws IOException {
-        respond(status, body.length);
-        write(body, body.length);
+        respond(status, body.length, body, body.length);
     }
 
     /**
@@ -248,13 +263,19 @@ public final class HttpExchange {
         if (remainingBytes > 0) {
             throw new IOException("the body is " + remainingBytes + " bytes shorter than announced");
         }
-        send(LastHttpContent.EMPTY_LAST_CONTENT);
+        if (remainingBytes == UNKNOWN_LENGTH) {
+            send(LastHttpContent.EMPTY_LAST_CONTENT);
+        }
     }
 
     /** Closes the connection unless it can carry another request. On the event loop, after the handler has returned. */
     @SuppressWarnings("FutureReturnValueIgnored") // nothing is left to do if closing fails
     void end(boolean isComplete) {
         channel.closeFuture().removeListener(onClose);
+        if (isComplete && remainingBytes == 0) {
+            // This adds no bytes to a body of known length, so the handler's thread has not waited for it.
+            channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT);
+        }
         if (!isComplete && endsWithConnection && channel.isActive()) {
             // An orderly close would mark the body as complete; a reset does not.
             channel.config().setOption(ChannelOption.SO_LINGER, 0);

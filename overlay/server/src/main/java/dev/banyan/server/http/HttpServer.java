@@ -15,9 +15,7 @@ import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,13 +23,12 @@ import java.util.concurrent.TimeUnit;
  * bodies are buffered up to a limit. Thread-safe.
  */
 public final class HttpServer implements AutoCloseable {
-    private static final int WORKER_IDLE_SECONDS = 10;
     private static final int SHUTDOWN_SECONDS = 5;
 
     private final HttpLimits limits;
     private final Semaphore bodyBytes = new Semaphore(RequestBodies.TOTAL_BYTES_MAX);
     private final EventLoopGroup loop;
-    private final ThreadPoolExecutor workers;
+    private final Workers workers;
     private final ConnectionLimit connections;
     private final ChannelGroup channels;
 
@@ -42,15 +39,7 @@ public final class HttpServer implements AutoCloseable {
                 1, new DefaultThreadFactory(name + "-io", true), NioIoHandler.newFactory());
         this.connections = new ConnectionLimit(limits.connectionsMax(), loop.next());
         this.channels = new DefaultChannelGroup(loop.next(), /* stayClosed= */ true);
-        // The queue is bounded by the connections: each has at most one entry, and withdraws it when it closes.
-        this.workers = new ThreadPoolExecutor(
-                limits.handlersMax(),
-                limits.handlersMax(),
-                WORKER_IDLE_SECONDS,
-                TimeUnit.SECONDS,
-                new LinkedBlockingQueue<>(),
-                new DefaultThreadFactory(name, true));
-        workers.allowCoreThreadTimeOut(true);
+        this.workers = new Workers(name, limits.handlersMax());
     }
 
     /**

@@ -91,6 +91,19 @@ class HttpServerTest {
     }
 
     @Test
+    void aBodyContinuesAfterTheBytesThatWereSentWithTheHeader() throws IOException {
+        start(GENEROUS, exchange -> {
+            exchange.respond(200, 3, new byte[] {'a', 'b', '?'}, 2);
+            exchange.write(new byte[] {'c'}, 1);
+        });
+
+        assertThat(untilClosed(send("GET / HTTP/1.1\r\n\r\nHEAD / HTTP/1.1\r\n\r\n" + LAST)))
+                .isEqualTo("HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\nabc"
+                        + "HTTP/1.1 200 OK\r\ncontent-length: 3\r\n\r\n"
+                        + "HTTP/1.1 200 OK\r\ncontent-length: 3\r\nconnection: close\r\n\r\nabc");
+    }
+
+    @Test
     void rejectsMalformedAndOversizedRequests() throws IOException {
         start(GENEROUS, ECHO);
         String large = "x".repeat(1100);

@@ -35,7 +35,7 @@ final class CacheLabels {
 
     static void write(Path content, Label label) throws IOException {
         // The existing file may be on disk already, and its replacement would not be.
-        if (read(content).equals(Optional.of(label))) {
+        if (Files.isRegularFile(of(content)) && read(content).equals(Optional.of(label))) {
             return;
         }
         List<String> lines = List.of(line(label.key()), line(label.name()), FORMAT_2);

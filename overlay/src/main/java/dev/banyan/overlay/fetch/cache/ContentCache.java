@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,8 @@ public final class ContentCache {
 
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
+
+    private static final int PATHS_REMEMBERED = 512;
 
     /** A complete entry. */
     public record Kept(Path path, long bytes) {}
@@ -79,6 +82,11 @@ public final class ContentCache {
             return path.equals(CacheLabels.of(path)) || path.equals(DigestFile.of(path));
         }
     }
+
+    private record KeyPath(String key, Path path) {}
+
+    /** A request needs the path of its key some twenty times, and each computation is a SHA-256. */
+    private final AtomicReferenceArray<@Nullable KeyPath> paths = new AtomicReferenceArray<>(PATHS_REMEMBERED);
 
     private final Path directory;
     private final CacheSpace space;
@@ -130,7 +138,13 @@ public final class ContentCache {
 
     /** Where the complete content of a key is, or will be. */
     public Path path(String key) {
-        return directory.resolve(StoredName.of(key));
+        int slot = Math.floorMod(key.hashCode(), PATHS_REMEMBERED);
+        KeyPath known = paths.get(slot);
+        if (known == null || !known.key().equals(key)) {
+            known = new KeyPath(key, directory.resolve(StoredName.of(key)));
+            paths.set(slot, known);
+        }
+        return known.path();
     }
 
     /** The name of the entry that a file of the cache belongs to. */

@@ -95,8 +95,14 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
                     .responseHeaders()
                     .set(MirroredHeaders.SOURCE, reader.source().name());
             asked.ifPresent(part -> exchange().responseHeaders().set("Content-Range", part.response(content.bytes())));
-            respond(asked.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
-            for (; count >= 0; count = reader.read(buffer)) {
+            describe();
+            exchange()
+                    .respond(
+                            asked.isPresent() ? Status.PARTIAL_CONTENT : Status.OK,
+                            range.bytes(),
+                            buffer,
+                            Math.max(0, count));
+            while (count >= 0 && (count = reader.read(buffer)) >= 0) {
                 exchange().write(buffer, count);
             }
         }
@@ -104,12 +110,16 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
     }
 
     private void respond(int status, long bytes) throws IOException {
+        describe();
+        exchange().respond(status, bytes);
+    }
+
+    private void describe() {
         exchange()
                 .responseHeaders()
                 .set("Accept-Ranges", "bytes")
                 .set("Content-Type", "application/octet-stream")
                 .set(Relay.DIGEST, path.reference());
-        exchange().respond(status, bytes);
     }
 
     private HttpExchange exchange() {

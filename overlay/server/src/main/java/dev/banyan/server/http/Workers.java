@@ -1,0 +1,72 @@
+package dev.banyan.server.http;
+
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The daemon threads that run an {@link HttpServer}'s handlers. A task goes to an idle thread if there is one, then to a new thread, and waits only
+ * at the limit. A {@link ThreadPoolExecutor} with a queue would start a thread for every task until it reaches its limit. Thread-safe.
+ */
+final class Workers {
+    private static final int IDLE_SECONDS = 10;
+
+    private final int runningMax;
+    private final ThreadPoolExecutor threads;
+
+    /** Bounded by the connections: each has at most one entry, and withdraws it when it closes. */
+    private final Queue<Runnable> waiting = new ArrayDeque<>();
+
+    private int runningCount;
+
+    Workers(String name, int runningMax) {
+        this.runningMax = runningMax;
+        // The running tasks bound the threads. After the shutdown, a task has no connection left and is discarded.
+        this.threads = new ThreadPoolExecutor(
+                0,
+                Integer.MAX_VALUE,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new SynchronousQueue<>(),
+                new DefaultThreadFactory(name, true),
+                new ThreadPoolExecutor.DiscardPolicy());
+    }
+
+    /** Runs a task now, or after those that are already waiting. */
+    synchronized void execute(Runnable task) {
+        waiting.add(task);
+        startNext();
+    }
+
+    /** Withdraws a task unless it has started. */
+    synchronized void remove(Runnable task) {
+        waiting.remove(task);
+    }
+
+    /** Starts no further task, and interrupts none. */
+    void shutdown() {
+        threads.shutdown();
+    }
+
+    private void startNext() {
+        if (runningCount < runningMax && !waiting.isEmpty()) {
+            Runnable task = waiting.remove();
+            threads.execute(() -> run(task));
+            runningCount++;
+        }
+    }
+
+    private void run(Runnable task) {
+        try {
+            task.run();
+        } finally {
+            synchronized (this) {
+                runningCount--;
+                startNext();
+            }
+        }
+    }
+}
