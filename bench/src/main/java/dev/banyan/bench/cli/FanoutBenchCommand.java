@@ -116,6 +116,14 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
     private @Nullable Duration warmUp;
 
     @Option(
+            names = "--warm-up-rate",
+            paramLabel = "N",
+            defaultValue = "0",
+            description =
+                    "Messages per second during the first warm-up, or 0 for the measured rate. Use it to measure warm JVMs at a low --rate (default: ${DEFAULT-VALUE}).")
+    private long warmUpRate;
+
+    @Option(
             names = "--contestants",
             paramLabel = "NAME",
             split = ",",
@@ -169,7 +177,8 @@ final class FanoutBenchCommand extends BenchmarkCommand<FanoutOptions, FanoutRep
 
     private WarmUps warmUps() {
         Duration first = warmUp != null ? warmUp : firstWarmUp == 0 ? USUAL_WARM_UP : SHORT_WARM_UP;
-        return new WarmUps(seconds(firstWarmUp), first, first.compareTo(SHORT_WARM_UP) < 0 ? first : SHORT_WARM_UP);
+        return new WarmUps(
+                seconds(firstWarmUp), first, first.compareTo(SHORT_WARM_UP) < 0 ? first : SHORT_WARM_UP, warmUpRate);
     }
 
     @Override

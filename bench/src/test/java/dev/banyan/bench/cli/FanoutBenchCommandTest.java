@@ -31,16 +31,23 @@ class FanoutBenchCommandTest {
 
     @Test
     void waitsForCompilersOnlyWhenAsked() {
-        assertThat(options().warmUps()).isEqualTo(new WarmUps(Duration.ZERO, Duration.ofSeconds(15), SHORT));
+        assertThat(options().warmUps()).isEqualTo(new WarmUps(Duration.ZERO, Duration.ofSeconds(15), SHORT, 0));
         assertThat(options("--first-warm-up", "240").warmUps())
-                .isEqualTo(new WarmUps(Duration.ofMinutes(4), SHORT, SHORT));
+                .isEqualTo(new WarmUps(Duration.ofMinutes(4), SHORT, SHORT, 0));
+    }
+
+    @Test
+    void theFirstWarmUpCanHaveItsOwnRate() {
+        assertThat(options("--rate", "100", "--warm-up-rate", "20000").warmUps().ratePerSecond())
+                .isEqualTo(20_000);
+        assertThatThrownBy(() -> options("--warm-up-rate", "-1")).hasMessageContaining("--warm-up-rate");
     }
 
     @Test
     void aWarmUpIsATimeOrANumberOfSeconds() {
         assertThat(options("--warm-up", "2m").warmUps().first()).isEqualTo(Duration.ofMinutes(2));
         assertThat(options("--warm-up", "0.5").warmUps())
-                .isEqualTo(new WarmUps(Duration.ZERO, Duration.ofMillis(500), Duration.ofMillis(500)));
+                .isEqualTo(new WarmUps(Duration.ZERO, Duration.ofMillis(500), Duration.ofMillis(500), 0));
         assertThatThrownBy(() -> options("--warm-up", "soon"))
                 .hasMessageContaining("'soon' is not a duration such as 15s");
     }

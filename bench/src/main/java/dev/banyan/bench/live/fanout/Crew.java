@@ -24,6 +24,9 @@ final class Crew implements AutoCloseable {
     private static final Duration OPEN_TIME = Duration.ofMinutes(2);
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
+    /** Keeps a system that cannot sustain the rate of the warm-up from dropping messages. */
+    private static final int WARM_UP_AHEAD_MAX = 1000;
+
     /**
      * The heap of tuned JVMs. Some contestants retain what a slow subscriber has not confirmed. With a smaller young generation, the latencies
      * reflect only how often the subscribers collect garbage.
@@ -125,26 +128,40 @@ final class Crew implements AutoCloseable {
     }
 
     private FanoutTurn measure() {
-        PartFleet.askAll(subscribers(), "expect", Wire.object().put("first", next), PATIENCE);
-        publisher().await("send", Wire.object().set("pace", Wire.tree(options.pace())), PATIENCE);
+        WarmUps warmUps = options.warmUps();
         boolean first = !warm;
+        warm = true;
+        boolean hasOwnRate = first && warmUps.ratePerSecond() > 0;
+        send(hasOwnRate ? new Pace(warmUps.ratePerSecond(), WARM_UP_AHEAD_MAX) : options.pace());
         if (first) {
-            WarmUp.untilCompilersRest(all, options.warmUps().compilersRestMax());
-            warm = true;
+            WarmUp.untilCompilersRest(all, warmUps.compilersRestMax());
         }
-        Pause.of(first ? options.warmUps().first() : options.warmUps().later());
+        Pause.of(first ? warmUps.first() : warmUps.later());
+        if (hasOwnRate) {
+            stop();
+            send(options.pace());
+            Pause.of(warmUps.later());
+        }
         List<Reading> begin = PartFleet.askAll(
                 all, "begin", Wire.object().put("timed", options.pace().timed()), PATIENCE);
         Pause.of(options.window());
         List<Reading> end = PartFleet.askAll(all, "end", Wire.object(), PATIENCE);
+        return turn(begin, end, stop(), first ? secondsToReachAll(end) : Double.NaN);
+    }
+
+    private void send(Pace pace) {
+        PartFleet.askAll(subscribers(), "expect", Wire.object().put("first", next), PATIENCE);
+        publisher().await("send", Wire.object().set("pace", Wire.tree(pace)), PATIENCE);
+    }
+
+    /** Stops the publisher, and returns each subscriber's counts of lost, repeated and reordered messages. */
+    private List<Reading> stop() {
         next = publisher()
                 .await("stop", Wire.object(), PATIENCE)
                 .details()
                 .path("end")
                 .asLong();
-        List<Reading> flaws =
-                PartFleet.askAll(subscribers(), "flaws", Wire.object().put("end", next), PATIENCE);
-        return turn(begin, end, flaws, first ? secondsToReachAll(end) : Double.NaN);
+        return PartFleet.askAll(subscribers(), "flaws", Wire.object().put("end", next), PATIENCE);
     }
 
     /** From the start of the processes until the first message was at every subscriber; infinite if it never was. */

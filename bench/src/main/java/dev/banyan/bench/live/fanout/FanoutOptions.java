@@ -43,6 +43,7 @@ public record FanoutOptions(
         Bounds.requireBetween("--size", MessageLayout.BYTES_MIN, SIZE_MAX, sizeBytes);
         Bounds.requireBetween("--fan-out", 1, FAN_OUT_MAX, fanOut);
         Bounds.requireBetween("--rate", 0, RATE_MAX, pace.perSecond());
+        Bounds.requireBetween("--warm-up-rate", 0, RATE_MAX, warmUps.ratePerSecond());
         Bounds.requireBetween("--window", 0, AHEAD_MAX, pace.aheadMax());
         Bounds.requireBetween("--rounds", 1, Integer.MAX_VALUE, rounds);
         if (window.compareTo(WINDOW_MIN) < 0) {

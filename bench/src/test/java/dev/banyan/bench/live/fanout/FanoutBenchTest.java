@@ -36,7 +36,7 @@ class FanoutBenchTest {
                 new Pace(0, 10),
                 4,
                 1,
-                new WarmUps(Duration.ZERO, Duration.ZERO, Duration.ZERO),
+                new WarmUps(Duration.ZERO, Duration.ZERO, Duration.ZERO, 0),
                 Duration.ofMillis(100),
                 Conditions.PLAIN);
     }

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 class FanoutReportTest {
     private static final Pace FAST = new Pace(0, 0);
-    private static final WarmUps AT_ONCE = new WarmUps(Duration.ZERO, Duration.ZERO, Duration.ZERO);
+    private static final WarmUps AT_ONCE = new WarmUps(Duration.ZERO, Duration.ZERO, Duration.ZERO, 0);
 
     private static FanoutOptions options(long perSecond) {
         return new FanoutOptions(
@@ -25,7 +25,7 @@ class FanoutReportTest {
                 new Pace(perSecond, 0),
                 4,
                 3,
-                new WarmUps(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1)),
+                new WarmUps(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(1), 0),
                 Duration.ofSeconds(1),
                 Conditions.PLAIN);
     }
