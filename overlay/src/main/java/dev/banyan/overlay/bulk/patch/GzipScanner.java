@@ -4,7 +4,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds gzip members (RFC 1952) at any offset and tokenises their blocks. A member ends before the first block that cannot
+ * Finds gzip members (RFC 1952) and large zip entries, both called members, at any offset and tokenises their blocks. A member ends before the first block that cannot
  * be reproduced; gzip headers and trailers remain raw bytes. Once false starts have used up a budget that is
  * proportional to the input, no more members are found.
  */
@@ -12,6 +12,12 @@ final class GzipScanner {
     /** A member that is shorter gains nothing from tokens. */
     static final int MEMBER_BYTES_MIN = 256;
 
+    /** Jars have thousands of shorter entries, which are cheaper to send whole if they have changed. */
+    static final int ZIP_ENTRY_BYTES_MIN = 1 << 16;
+
+    private static final int ZIP_HEADER_BYTES = 30;
+    private static final int ZIP_DEFLATED = 8;
+    private static final int ZIP_SIZE_FOLLOWS = 8;
     private static final int FIXED_HEADER_BYTES = 10;
     private static final int TEXT_BYTES_MAX = 1 << 16;
 
@@ -20,6 +26,7 @@ final class GzipScanner {
     private static final int BLOCK_WORK = 128;
 
     private final byte[] buffer = new byte[1 << 12];
+    private final byte[] probe = new byte[1 << 10];
     private final PageCache input;
     private final long sizeBytes;
     private final ScratchFile tokens;
@@ -32,6 +39,9 @@ final class GzipScanner {
     private long endBit;
     private boolean ended;
 
+    /** The last result of {@link #find} that is the data of a zip entry. */
+    private long zipData = -1;
+
     GzipScanner(PageCache input, ScratchFile tokens) {
         this.input = input;
         this.tokens = tokens;
@@ -41,28 +51,68 @@ final class GzipScanner {
         blocksLeft = PatchFormat.blockCountMax(sizeBytes);
     }
 
-    /** Returns the first position from {@code from} on that looks like the start of a member, or -1. */
+    /** Returns the first position from {@code from} on that looks like the start of a member, or -1. A zip entry starts after its header, whose time changes with every build. */
     long find(long from) throws IOException {
         workLeft -= ATTEMPT_WORK;
         for (long start = from; workLeft > 0 && start + MEMBER_BYTES_MIN <= sizeBytes; ) {
             int count = (int) Math.min(buffer.length - 3, sizeBytes - MEMBER_BYTES_MIN + 1 - start);
             input.read(start, buffer, 0, count + 3);
-            for (int at = Words.indexOf(buffer, 0, count, 0x1F);
-                    at < count;
-                    at = Words.indexOf(buffer, at + 1, count, 0x1F)) {
-                if (buffer[at + 1] == (byte) 0x8B && buffer[at + 2] == 8 && (buffer[at + 3] & 0xE0) == 0) {
-                    return start + at;
+            int gzip = Words.indexOf(buffer, 0, count, 0x1F);
+            while (gzip < count
+                    && !(buffer[gzip + 1] == (byte) 0x8B && buffer[gzip + 2] == 8 && (buffer[gzip + 3] & 0xE0) == 0)) {
+                gzip = Words.indexOf(buffer, gzip + 1, count, 0x1F);
+            }
+            for (int at = findZipRecord(buffer, 0, gzip, 3); at < gzip; at = findZipRecord(buffer, at + 1, gzip, 3)) {
+                zipData = largeEntryData(start + at);
+                if (zipData >= 0) {
+                    return zipData;
                 }
+            }
+            if (gzip < count) {
+                return start + gzip;
             }
             start += count;
         }
         return -1;
     }
 
-    /** Starts the member at a position that {@link #find} returned. */
+    /** Finds the signature {@code 'P', 'K', kind, kind + 1}, or returns {@code end}. The array extends three bytes beyond it. */
+    private static int findZipRecord(byte[] bytes, int from, int end, int kind) {
+        int at = Words.indexOf(bytes, from, end, 'P');
+        while (at < end && !(bytes[at + 1] == 'K' && bytes[at + 2] == kind && bytes[at + 3] == kind + 1)) {
+            at = Words.indexOf(bytes, at + 1, end, 'P');
+        }
+        return at;
+    }
+
+    /** Returns the start of the data if a local header belongs to a large, deflated entry; otherwise -1. */
+    private long largeEntryData(long header) throws IOException {
+        long data = header + ZIP_HEADER_BYTES + shortAt(header + 26) + shortAt(header + 28);
+        if (shortAt(header + 8) != ZIP_DEFLATED || data + ZIP_ENTRY_BYTES_MIN > sizeBytes) {
+            return -1;
+        }
+        if ((shortAt(header + 6) & ZIP_SIZE_FOLLOWS) == 0) {
+            return shortAt(header + 20) > 0 ? data : -1;
+        }
+        for (int done = 0; done + probe.length <= ZIP_ENTRY_BYTES_MIN; done += probe.length - 3) {
+            workLeft -= probe.length / 16;
+            input.read(data + done, probe, 0, probe.length);
+            if (findZipRecord(probe, 0, probe.length - 3, 7) < probe.length - 3) {
+                return -1;
+            }
+        }
+        return data;
+    }
+
+    private int shortAt(long position) throws IOException {
+        return (input.get(position) & 255) | ((input.get(position + 1) & 255) << 8);
+    }
+
+    /** Starts the member at the position that {@link #find} has just returned. */
     void open(long position) throws IOException {
-        int flags = input.get(position + 3);
-        long at = position + FIXED_HEADER_BYTES;
+        boolean isZip = position == zipData;
+        int flags = isZip ? 0 : input.get(position + 3);
+        long at = position + (isZip ? 0 : FIXED_HEADER_BYTES);
         if ((flags & 4) != 0) {
             at += 2 + (input.get(at) & 255) + ((input.get(at + 1) & 255) << 8);
         }
