@@ -1,11 +1,18 @@
 package dev.banyan.server.image;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import dev.banyan.server.mirror.oci.ManifestTypes;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -42,29 +49,74 @@ final class OciLayout {
         if (index == null) {
             return List.of();
         }
-        List<ListedImage> images = new ArrayList<>();
-        boolean arePlatforms = true;
+        List<List<JsonNode>> groups = new ArrayList<>();
+        Map<List<String>, List<JsonNode>> platforms = new HashMap<>();
         for (JsonNode entry : index.json().path("manifests")) {
-            JsonNode annotations = entry.path("annotations");
-            String label = annotations.path("org.opencontainers.image.ref.name").asText();
-            String name = annotations
-                    .path("io.containerd.image.name")
-                    .asText(label.contains("/") || label.contains(":") ? label : "");
-            if (name.isEmpty() && annotations.has("io.containerd.manifest.subject")) {
+            if (name(entry).isEmpty() && entry.path("annotations").has("io.containerd.manifest.subject")) {
                 notes.accept("signatures and other artifacts that refer to an image are not pushed");
+                continue;
+            }
+            // Some tools list the platforms of one image at the top, all with the same name or with none.
+            List<JsonNode> group = entry.has("platform")
+                    ? platforms.computeIfAbsent(List.of(name(entry), label(entry)), key -> new ArrayList<>())
+                    : new ArrayList<>();
+            if (group.isEmpty()) {
+                groups.add(group);
+            }
+            group.add(entry);
+        }
+        List<ListedImage> images = new ArrayList<>();
+        for (List<JsonNode> group : groups) {
+            boolean isUnnamed =
+                    name(group.get(0)).isEmpty() && label(group.get(0)).isEmpty();
+            if (group.size() > 1 && isUnnamed && groups.size() == 1) {
+                images.add(new ListedImage(index.digest(), List.of(), "", () -> read(index, 1)));
+            } else if (group.size() > 1 && !isUnnamed && arePlatforms(group)) {
+                ArchiveFiles.Stored own = files.store(new ByteArrayInputStream(indexOf(group)));
+                images.add(listed(own.digest(), group.get(0), () -> read(own, 1)));
             } else {
-                arePlatforms &= entry.has("platform") && name.isEmpty() && label.isEmpty();
-                images.add(new ListedImage(
-                        entry.path("digest").asText(),
-                        name.isEmpty() || name.contains("@") ? List.of() : List.of(name),
-                        label,
-                        () -> read(blob(entry), 1)));
+                group.forEach(entry ->
+                        images.add(listed(entry.path("digest").asText(), entry, () -> read(blob(entry), 1))));
             }
         }
-        // Some tools list the platforms of one image at the top.
-        return arePlatforms && images.size() > 1
-                ? List.of(new ListedImage(index.digest(), List.of(), "", () -> read(index, 1)))
-                : images;
+        return images;
+    }
+
+    private static String label(JsonNode entry) {
+        return entry.path("annotations")
+                .path("org.opencontainers.image.ref.name")
+                .asText();
+    }
+
+    private static String name(JsonNode entry) {
+        String label = label(entry);
+        return entry.path("annotations")
+                .path("io.containerd.image.name")
+                .asText(label.contains("/") || label.contains(":") ? label : "");
+    }
+
+    private static ListedImage listed(String id, JsonNode entry, ListedImage.Reader reader) {
+        String name = name(entry);
+        return new ListedImage(
+                id, name.isEmpty() || name.contains("@") ? List.of() : List.of(name), label(entry), reader);
+    }
+
+    /** Two entries for one platform are different images, unless they are attestations. */
+    private static boolean arePlatforms(List<JsonNode> entries) {
+        List<JsonNode> platforms = entries.stream()
+                .map(entry -> entry.path("platform"))
+                .filter(platform -> !platform.path("os").asText().equals("unknown"))
+                .toList();
+        return Set.copyOf(platforms).size() == platforms.size();
+    }
+
+    private static byte[] indexOf(List<JsonNode> entries) {
+        ObjectNode index = JsonNodeFactory.instance
+                .objectNode()
+                .put("schemaVersion", 2)
+                .put("mediaType", "application/vnd.oci.image.index.v1+json");
+        index.putArray("manifests").addAll(entries);
+        return index.toString().getBytes(StandardCharsets.UTF_8);
     }
 
     private VerifiedImage read(ArchiveFiles.Stored manifest, int depth) throws IOException {

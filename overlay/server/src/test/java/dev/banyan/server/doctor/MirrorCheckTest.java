@@ -122,6 +122,22 @@ class MirrorCheckTest {
     }
 
     @Test
+    void anImportOfContainerd1ReplacesTheWholeCriSection() throws IOException {
+        write("");
+        String registry =
+                "imports = ['runtime.toml']\n[plugins.'io.containerd.grpc.v1.cri'.registry]\nconfig_path = '/hosts'";
+        put(
+                "etc/containerd/runtime.toml",
+                "[plugins.'io.containerd.grpc.v1.cri'.containerd]\ndefault_runtime_name = 'gpu'");
+
+        put("etc/containerd/config.toml", "version = 2\n" + registry);
+        assertThat(RuntimeSurvey.unread(root.resolve("hosts"), root).orElseThrow())
+                .endsWith("not set");
+        put("etc/containerd/config.toml", "version = 3\n" + registry);
+        assertThat(RuntimeSurvey.unread(root.resolve("hosts"), root)).isEmpty();
+    }
+
+    @Test
     void aDirectoryThatContainerdDoesNotReadIsNamed() throws IOException {
         write("");
         Path hosts = root.resolve("hosts");

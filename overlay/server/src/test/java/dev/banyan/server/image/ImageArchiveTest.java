@@ -88,6 +88,22 @@ class ImageArchiveTest {
     }
 
     @Test
+    void platformsThatShareANameAreOneImage() throws IOException {
+        TestArchive archive = new TestArchive();
+        String name = ",'annotations':{'org.opencontainers.image.ref.name':'1.0'}";
+        String amd = archive.manifest(APP) + ",'platform':{'os':'linux','architecture':'amd64'}" + name;
+        String arm = archive.manifest(BASE) + ",'platform':{'os':'linux','architecture':'arm64'}" + name;
+        archive.file("index.json", TestArchive.index(amd, arm));
+
+        Path blobs =
+                read(archive.tar(), "1.0", "shop:1").sources().get(0).layout().resolve("blobs/sha256");
+
+        assertThat(List.of(APP, BASE))
+                .allSatisfy(
+                        layer -> assertThat(blobs.resolve(Sha256.hex(layer))).exists());
+    }
+
+    @Test
     void keepsTheDigestOfAnIndexAndNamesItsAbsentPlatforms() throws IOException {
         TestArchive archive = new TestArchive();
         byte[] attestation = TestArchive.json("{}");

@@ -11,6 +11,7 @@ import java.util.Locale;
  */
 public record ImageName(String registry, String repository, String reference) {
     private static final String DEFAULT_REGISTRY = "docker.io";
+    private static final String LEGACY_REGISTRY = "index.docker.io";
     private static final String DEFAULT_TAG = "latest";
 
     /**
@@ -23,7 +24,9 @@ public record ImageName(String registry, String repository, String reference) {
         int slash = text.indexOf('/');
         String first = text.substring(0, Math.max(0, slash));
         boolean hasRegistry = first.contains(".") || first.contains(":") || first.equals("localhost");
-        String registry = hasRegistry ? first.toLowerCase(Locale.ROOT) : DEFAULT_REGISTRY;
+        String registry = hasRegistry && !first.equalsIgnoreCase(LEGACY_REGISTRY)
+                ? first.toLowerCase(Locale.ROOT)
+                : DEFAULT_REGISTRY;
         String rest = hasRegistry ? text.substring(slash + 1) : text;
         int at = rest.indexOf('@');
         String named = at < 0 ? rest : rest.substring(0, at);

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -18,6 +19,8 @@ import java.util.TreeSet;
 record ContainerdConfig(boolean hasCri, String configPath) {
     /** From this version of the file on, which containerd 2 introduced, config_path has a default. */
     private static final int VERSION_WITH_DEFAULT = 3;
+
+    private static final String DEFAULT_PATH = "/etc/containerd/certs.d:/etc/docker/certs.d";
 
     /** @param root of the machine's file system */
     static ContainerdConfig read(Path root, Path file) throws IOException {
@@ -31,14 +34,19 @@ record ContainerdConfig(boolean hasCri, String configPath) {
             }
         }
         boolean hasCri = true;
-        String configPath = main.path("version").asInt() >= VERSION_WITH_DEFAULT ? "/etc/containerd/certs.d" : "";
+        boolean isCurrent = main.path("version").asInt() >= VERSION_WITH_DEFAULT;
+        String configPath = isCurrent ? DEFAULT_PATH : "";
         for (JsonNode part : parts) {
             hasCri &= part.path("disabled_plugins")
                     .valueStream()
                     .noneMatch(name -> name.asText().endsWith("cri"));
-            for (JsonNode plugin : part.path("plugins")) {
-                String named = plugin.at("/registry/config_path").asText();
-                if (!named.isEmpty() || !plugin.at("/registry/mirrors").isEmpty()) {
+            for (Map.Entry<String, JsonNode> plugin : part.path("plugins").properties()) {
+                String named = plugin.getValue().at("/registry/config_path").asText();
+                // In containerd 1, an import replaces the whole section of a plugin, even if it only adds a runtime.
+                boolean replaces = !isCurrent && plugin.getKey().endsWith("cri");
+                if (replaces
+                        || !named.isEmpty()
+                        || !plugin.getValue().at("/registry/mirrors").isEmpty()) {
                     configPath = named;
                 }
             }

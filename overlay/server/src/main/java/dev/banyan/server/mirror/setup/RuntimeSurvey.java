@@ -111,13 +111,13 @@ public final class RuntimeSurvey {
                     "containerd may bypass the mirror: " + file
                             + " has no config_path, which containerd 1 needs; set it"
                             + " to /etc/containerd/certs.d in the registry section of the CRI plugin, move any"
-                            + " registry.mirrors and TLS settings from there into that directory, and restart containerd");
+                            + " registry.mirrors and TLS settings from there into that directory, and restart containerd. In containerd 1, the last imported file with a CRI section replaces all others");
         } else {
             if (config.configPath().contains(":")) {
                 add(
                         Kind.UNKNOWN,
                         "some versions of containerd 2 bypass the mirror, because config_path in " + file
-                                + " is a list; name one directory");
+                                + " is a list, as it is by default; name one directory");
             }
             hosts(config.hostsDirectory(root), bypass);
         }

@@ -16,6 +16,7 @@ class ImageNameTest {
         "nginx:1.27, docker.io/library/nginx:1.27",
         "team/app, docker.io/team/app:latest",
         "docker.io/nginx, docker.io/library/nginx:latest",
+        "index.docker.io/nginx, docker.io/library/nginx:latest",
         "GHCR.io/a/b/c:v1, ghcr.io/a/b/c:v1",
         "localhost/app, localhost/app:latest",
         "localhost:5000/app, localhost:5000/app:latest",
