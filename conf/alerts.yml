@@ -196,8 +196,17 @@ groups:
         annotations:
           summary: 'The disk of {{ $labels.directory }} on {{ $labels.instance }} has {{ $value | humanizePercentage }} free'
           action: >-
-            Delete unneeded files. Send directories with a lower --keep-versions to prune previous versions, and evict
-            cached content with "banyan store remove". A node with a full disk relays files but cannot store them.
+            Run "banyan store usage" on the node. Delete unneeded files, or retain fewer versions and images.
+
+      - alert: BanyanDiskReserveBreached
+        expr: banyan_disk_free_bytes < banyan_disk_reserve_bytes
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The disk of {{ $labels.directory }} on {{ $labels.instance }} has only {{ $value | humanize1024 }}B free'
+          action: >-
+            The node has evicted all that it can, and refuses new content. It still relays, serves and rolls back. Run
+            "banyan store usage" on the node, and look for other programs that write to this disk.
 
       # The second name of a JVM metric is Micrometer's, for embedded nodes.
       - alert: BanyanMemoryShort

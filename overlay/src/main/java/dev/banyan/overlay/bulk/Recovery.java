@@ -39,6 +39,8 @@ final class Recovery {
         this.sources = List.of(
                 partialCopy,
                 new ExistingFileSource(parts, this),
+                new AdoptedFilesSource(parts, this),
+                new SameFileSource(parts, this),
                 new PatchSource(parts, this),
                 new DeltaSource(parts, this));
     }

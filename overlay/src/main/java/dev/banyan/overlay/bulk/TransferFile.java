@@ -12,10 +12,12 @@ import dev.banyan.overlay.bulk.disk.Fingerprints;
 import dev.banyan.overlay.bulk.disk.IncomingFile;
 import dev.banyan.overlay.bulk.disk.PartialCopyCleaner;
 import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.storage.DiskBudget;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.Unpooled;
@@ -60,6 +62,7 @@ final class TransferFile {
     private final FileOpener opener;
     private final ChunkChecksums checksums = new ChunkChecksums();
     private volatile CommitGuard admission = CommitGuard.ALWAYS;
+    private volatile DiskBudget budget = DiskBudget.plain();
     /** The copy serves other members only, and never gets a name. Set before the first use. */
     private boolean unnamed;
 
@@ -139,6 +142,11 @@ final class TransferFile {
         return this;
     }
 
+    /** Sets the budget that admits the copy. Call before {@link #open}; any thread. */
+    void within(DiskBudget node) {
+        budget = node;
+    }
+
     /** The end of the stream is known. Any thread. */
     void endsAt(TransferHeader exact) {
         header = exact;
@@ -198,7 +206,7 @@ final class TransferFile {
     private IncomingFile create(Path in) throws StoreException {
         if (unnamed) {
             return IncomingFile.unnamed(
-                    in, header.fileBytes(), header.kind().sendsChunks() ? header.bytesMin() : 0, opener);
+                    in, header.fileBytes(), header.kind().sendsChunks() ? header.bytesMin() : 0, opener, budget);
         }
         cleaner.sweep(in);
         admission.require();
@@ -278,14 +286,17 @@ final class TransferFile {
     }
 
     private Destination destination(Path in) {
-        return Destination.of(in, header, directories, opener);
+        return Destination.of(in, header, directories, opener).within(budget);
     }
 
     /** Opens the version that is at the target now; empty if there is none. The caller closes it. */
     Optional<SourceContent> previous() throws StoreException {
         Path target = open().target();
+        Optional<Path> twin = open().reused();
         try {
-            return destination(Objects.requireNonNull(directory)).previousVersion(target);
+            return twin.isPresent()
+                    ? Optional.of(SourceFile.open(twin.get(), opener))
+                    : destination(Objects.requireNonNull(directory)).previousVersion(target);
         } catch (IOException e) {
             throw StoreException.of("inspect", target, e);
         }

@@ -15,6 +15,7 @@ import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.LinkListener;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.pacing.Pacer;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
 import dev.banyan.tree.protocol.Site;
@@ -53,6 +54,7 @@ public final class TransferRunner {
      * @param allocator of the buffers for chunks read from files
      * @param opener opens the temporary files of receivers
      * @param cleaner clears receive directories of unfinished copies that are too old
+     * @param budget admits the copies, and finds content that the node has
      * @param directories takes what is a directory
      * @param listener is told what happens, on {@code loop}
      */
@@ -67,6 +69,7 @@ public final class TransferRunner {
             ByteBufAllocator allocator,
             FileOpener opener,
             PartialCopyCleaner cleaner,
+            DiskBudget budget,
             DirectoryStore directories,
             TransferListener listener) {}
 
@@ -100,6 +103,7 @@ public final class TransferRunner {
     private TransferRunner(Wiring wiring, TransferCore core, TransferFile file, LongSupplier knownBytes) {
         this.wiring = wiring;
         this.file = file;
+        file.within(wiring.budget());
         driver = new CoreDriver(wiring, core, this::apply, this::settled, this::end);
         disk = new DiskQueue(wiring.disk(), wiring.loop(), driver::crash);
         pages = new Pages(core.header());
@@ -227,7 +231,8 @@ public final class TransferRunner {
         TransferRunner runner = receiver(wiring, core, directory);
         DryRunReceiver dryRun = new DryRunReceiver(
                 core.header(),
-                Destination.of(directory, core.header(), wiring.directories(), FileOpener.SYSTEM),
+                Destination.of(directory, core.header(), wiring.directories(), FileOpener.SYSTEM)
+                        .within(wiring.budget()),
                 runner.disk,
                 runner.pages,
                 runner.driver::handle,

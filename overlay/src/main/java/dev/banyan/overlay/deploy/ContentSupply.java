@@ -12,6 +12,7 @@ import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.scan.SentDirectory;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.state.QueryService;
 import java.io.IOException;
 import java.time.Duration;
@@ -73,6 +74,11 @@ final class ContentSupply {
         return ReceivedDirectories.supplyName(name, DeployedName.idOf(content));
     }
 
+    /** This member's own need for a version. */
+    SupplyPlan.Need need(DeployMessages.Want want) {
+        return demand.apply(want).need();
+    }
+
     /** Asks all members about a version. */
     CompletionStage<SortedMap<String, SupplyPlan.Holding>> locate(DeployMessages.Want want) {
         return holdings.ask(want, MemberSurveys.timeout(context.host())).thenApply(GatheredAnswers::byMember);
@@ -129,8 +135,8 @@ final class ContentSupply {
     private SupplyPlan.Holding holding(DeployMessages.Want want) {
         DeployedName versions = context.versionsOf(want.name()).orElse(null);
         try {
-            // A dry run has no generation, and asks about a version that is in no history.
-            boolean isOffered = want.generation().isEmpty() || isInHistory(want.name(), want.content());
+            boolean isOffered =
+                    want.purpose() == DeployMessages.Purpose.LOOKUP || isRecorded(want.name(), want.content());
             return new SupplyPlan.Holding(
                     isOffered && versions != null && versions.holds(DeployedName.idOf(want.content())),
                     sending.contains(key(want.name(), want.content())),
@@ -153,7 +159,7 @@ final class ContentSupply {
         if (versions == null
                 || recipients.isEmpty()
                 || sending.size() >= VERSIONS_MAX
-                || !isInHistory(order.name(), order.content())) {
+                || !isRecorded(order.name(), order.content())) {
             return "";
         }
         try {
@@ -180,8 +186,15 @@ final class ContentSupply {
         }
     }
 
-    private boolean isInHistory(String name, Content content) {
-        return context.trusted(name).values().stream().anyMatch(ledger -> ledger.mentions(content.version()));
+    /** Whether a signed record names the version, as a pushed image or in a deployment's history. */
+    private boolean isRecorded(String name, Content content) {
+        String repository = context.images().repositories().get(name);
+        if (repository != null) {
+            return context.images().trusted().of(repository).stream()
+                    .anyMatch(image -> image.content().version().equals(content.version()));
+        }
+        return !StoredImages.isName(name)
+                && context.trusted(name).values().stream().anyMatch(ledger -> ledger.mentions(content.version()));
     }
 
     /** A failed transfer may mean that this copy has been modified. It is then no longer offered. */

@@ -45,11 +45,9 @@ record DeployContext(
         return records.images().view(host.group());
     }
 
-    /** By environment or, for a repository of pushed images, by version. */
+    /** By environment. */
     SortedMap<String, Ledger> trusted(String name) {
-        return ImageVersions.isName(name)
-                ? records.images().ledgers(host.group(), name)
-                : records.trusted(host.group(), name);
+        return records.trusted(host.group(), name);
     }
 
     Ledger trusted(DeploymentKey key) {

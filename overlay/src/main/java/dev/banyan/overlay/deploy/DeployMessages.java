@@ -11,6 +11,7 @@ import dev.banyan.overlay.deploy.core.Tickets;
 import dev.banyan.overlay.digest.FieldReader;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.store.StoredImages;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -38,8 +39,46 @@ final class DeployMessages {
      */
     record Probe(DeploymentKey key, String author, String selector, boolean verify, Optional<String> scope) {}
 
-    /** A version that a generation needs. A member sends it to the root, which asks all members about it. */
-    record Want(String name, Content content, String generation) {}
+    /** The reason for a {@link Want}. */
+    enum Purpose {
+        DEPLOYMENT,
+        IMAGE,
+        /** Only asks who has the version, which need not be in any history. */
+        LOOKUP
+    }
+
+    /**
+     * A version that a member needs. It sends this to the root, which asks all members about it.
+     *
+     * @param generation the ID of the generation that needs a deployment's version; otherwise empty
+     */
+    record Want(Purpose purpose, String name, Content content, String generation) {
+        /** Takes the place of the generation on the wire, where an empty one denotes a lookup. */
+        private static final String IMAGE = "image";
+
+        static Want ofDeployment(String name, Content content, String generation) {
+            return new Want(Purpose.DEPLOYMENT, name, content, generation);
+        }
+
+        static Want ofImage(String name, Content content) {
+            return new Want(Purpose.IMAGE, name, content, "");
+        }
+
+        static Want ofLookup(String name, Content content) {
+            return new Want(Purpose.LOOKUP, name, content, "");
+        }
+
+        private String onWire() {
+            return purpose == Purpose.IMAGE ? IMAGE : generation;
+        }
+
+        private static Want fromWire(String name, Content content, String generation) {
+            if (generation.isEmpty()) {
+                return ofLookup(name, content);
+            }
+            return StoredImages.isName(name) ? ofImage(name, content) : ofDeployment(name, content, generation);
+        }
+    }
 
     /** Tells a holder to send a version. The recipients are salted with the version ID. */
     record Order(String name, Content content, Tickets recipients) {}
@@ -53,9 +92,9 @@ final class DeployMessages {
     static final TopicCodec<Want> WANT = codec(
             (out, want) -> {
                 LedgerCodec.write(out.text(want.name()), want.content());
-                out.text(want.generation());
+                out.text(want.onWire());
             },
-            in -> new Want(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), in.text()));
+            in -> Want.fromWire(LedgerCodec.requireName(in.text()), LedgerCodec.content(in), in.text()));
 
     static final TopicCodec<SupplyPlan.Holding> HOLDING = codec(
             (out, holding) -> out.flag(holding.holds())

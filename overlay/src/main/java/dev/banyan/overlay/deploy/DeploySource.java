@@ -5,7 +5,7 @@ import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.PrivateFile;
+import dev.banyan.overlay.bulk.disk.LockedFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
@@ -30,6 +30,8 @@ import dev.banyan.overlay.release.scan.DirectoryScan;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.SharedPaths;
+import dev.banyan.overlay.release.store.StoredImages;
+import dev.banyan.overlay.storage.Claim;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -169,6 +171,7 @@ final class DeploySource implements Closeable {
         DeployedName deployed = new DeployedName(directories, receiveDirectory, name);
         if (deployed.holds(new VersionId(scanned.header().version(), ""))) {
             Content content = identify();
+            deployed.expectUse(content);
             if (deployed.inspect(content, true, false).presence() == Inspection.Presence.INTACT) {
                 return content;
             }
@@ -189,7 +192,7 @@ final class DeploySource implements Closeable {
         return content(copy(directories, receiveDirectory.toAbsolutePath().normalize(), header));
     }
 
-    /** Returns the content ID. The temporary names are those of partial copies, so that they are cleaned up after a crash. */
+    /** Returns the content ID. The temporary names are those of partial copies, so that they are cleaned up after a crash; the lock protects them until then. */
     private String copy(ReceivedDirectories directories, Path directory, TransferHeader header) throws IOException {
         AtomicReference<String> digest = new AtomicReference<>("");
         ReceivedDirectories reporting = directories.reportingTo(new Activation.Listener() {
@@ -208,11 +211,13 @@ final class DeploySource implements Closeable {
         String stem =
                 "." + header.fileName() + "." + Digests.token(UUID.randomUUID().toString());
         Path part = directory.resolve(stem + ".part");
-        try (FileChannel stream = PrivateFile.open(part, FileOpener.SYSTEM)) {
+        try (Claim room = directories.budget().claim(part, directories.describe(header));
+                LockedFile locked = LockedFile.open(part, FileOpener.SYSTEM).orElseThrow()) {
+            FileChannel stream = locked.channel();
             DirectoryCopy copy =
                     reporting.receive(target, header, directory.resolve(stem + ".tree"), stream, new BitSet());
             try {
-                write(header, copy);
+                write(header, copy, room);
                 copy.complete();
                 copy.appear(root -> {});
             } finally {
@@ -225,10 +230,26 @@ final class DeploySource implements Closeable {
         return Objects.requireNonNull(digest.get());
     }
 
-    private void write(TransferHeader header, DirectoryCopy copy) throws IOException {
+    private void write(TransferHeader header, DirectoryCopy copy, Claim room) throws IOException {
+        int manifestChunks = (int) ((scanned.header().manifestBytes() - 1) / header.chunkBytes()) + 1;
+        BitSet chunks = new BitSet();
+        chunks.set(0, manifestChunks);
+        write(header, copy, room, chunks);
+        chunks.flip(0, header.chunkCount());
+        // Adopted blobs have been verified, whereas other files would only be candidates.
+        if (StoredImages.isName(header.fileName().substring(0, header.fileName().lastIndexOf('@')))) {
+            chunks.andNot(copy.adoptFiles(room::require));
+        }
+        room.require(copy.entryBytes()
+                + chunks.stream().mapToLong(header::chunkLength).sum());
+        write(header, copy, room, chunks);
+    }
+
+    private void write(TransferHeader header, DirectoryCopy copy, Claim room, BitSet chunks) throws IOException {
         ByteBuf chunk = BufferPools.FILES.directBuffer(header.chunkBytes());
         try {
-            for (int index = 0; index < header.chunkCount(); index++) {
+            for (int index = chunks.nextSetBit(0); index >= 0; index = chunks.nextSetBit(index + 1)) {
+                room.write(header.chunkLength(index));
                 scanned.content().read(header.chunkOffset(index), header.chunkLength(index), chunk.clear());
                 copy.write(header.chunkOffset(index), chunk);
             }

@@ -27,6 +27,7 @@ import dev.banyan.overlay.release.store.Pruning;
 import dev.banyan.overlay.release.store.SharedPaths;
 import dev.banyan.overlay.release.store.SharedStorage;
 import dev.banyan.overlay.release.store.StoredVersion;
+import dev.banyan.overlay.release.store.UnsharedFiles;
 import dev.banyan.overlay.release.store.VersionLayout;
 import dev.banyan.overlay.release.store.VersionMetadata;
 import dev.banyan.overlay.release.store.Versions;
@@ -217,6 +218,34 @@ final class DeployedName {
         return version.linkTarget();
     }
 
+    /** The version that the name points to. */
+    Optional<StoredVersion> current() throws IOException {
+        return versions.current();
+    }
+
+    /** Keeps a stored version from being evicted until it is pinned. */
+    void expectUse(Content content) throws IOException {
+        versions.take(idOf(content));
+    }
+
+    /** Tells the operator which files an application has left in a version that has been replaced; empty if none. */
+    String unsharedNote(StoredVersion replaced) {
+        try {
+            if (versions.current()
+                    .filter(now -> now.number() == replaced.number())
+                    .isPresent()) {
+                return "";
+            }
+            return UnsharedFiles.describe(replaced, pruning.discarded(), opener)
+                    .map(names -> "files written outside the shared paths stay in the previous version, and move to "
+                            + path().getFileName() + ".shared/.unshared when it is pruned: " + names)
+                    .orElse("");
+        } catch (IOException e) {
+            LOG.debug("cannot compare {} with its manifest", replaced.directory(), e);
+            return "";
+        }
+    }
+
     /** Makes a stored version usable without making it current, and returns its directory or file. */
     Path prepare(Content content, Intent intent) throws IOException {
         StoredVersion version = stored(content);
@@ -321,7 +350,7 @@ final class DeployedName {
     /** Deletes the name and its versions, but not the shared paths. Does nothing if a version is current, unless {@code evenIfCurrent} is set. */
     void delete(boolean evenIfCurrent) throws IOException {
         if (evenIfCurrent || versions.current().isEmpty()) {
-            versions.deleteAll();
+            versions.deleteAll(pruning.discarded());
         }
     }
 }

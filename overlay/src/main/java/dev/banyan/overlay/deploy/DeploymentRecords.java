@@ -11,6 +11,7 @@ import dev.banyan.overlay.records.core.RecordId;
 import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.security.Revocation;
+import dev.banyan.overlay.text.NameList;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,6 +35,8 @@ import org.slf4j.LoggerFactory;
 /** The ledgers in a node's durable records, for all its groups. Thread-safe; only the writes and {@link #renewSignatures} block. */
 public final class DeploymentRecords {
     private static final Logger LOG = LoggerFactory.getLogger(DeploymentRecords.class);
+    private static final int NAMES_MAX = 5;
+
     private final String self;
     private final DeploySettings settings;
     private final RecordService service;
@@ -41,7 +44,7 @@ public final class DeploymentRecords {
 
     private final Map<RecordId, DurableRecord> records = new ConcurrentSkipListMap<>();
 
-    /** All keys that count towards this node's quota. */
+    /** The keys of this node's records. */
     private final Set<String> ownKeys = ConcurrentHashMap.newKeySet();
 
     /** The last revocation of each name. */
@@ -163,7 +166,15 @@ public final class DeploymentRecords {
     }
 
     private LedgerIndex.Slot slot(String group, DeploymentKey key) {
-        return index.slot(self, group, key, ownKeys.size() < RecordTable.QUOTA, foreign::index)
+        return index.slot(
+                        self,
+                        group,
+                        key,
+                        ownKeys.stream()
+                                        .filter(own -> !own.startsWith(ImageRecords.PREFIX))
+                                        .count()
+                                < RecordTable.QUOTA,
+                        foreign::index)
                 .orElseThrow(
                         () -> new OverlayException(
                                 "cannot record " + key + ": " + self + " has reached its limit of " + RecordTable.QUOTA
@@ -173,6 +184,19 @@ public final class DeploymentRecords {
     /** Whether this node would store a deployment in the record of a removed one, where earlier releases do not find it. Throws if it has no record left. */
     boolean reusesRecord(String group, DeploymentKey key) {
         return !slot(group, key).key().equals(LedgerIndex.homeKey(group, key));
+    }
+
+    /** Throws if a deployment needs a record for which members of earlier releases would drop one with images, because they count both together. */
+    void requireRoomFor(String group, DeploymentKey key, List<String> earlierMembers) {
+        if (!earlierMembers.isEmpty()
+                && ownKeys.size() >= RecordTable.QUOTA
+                && !ownKeys.contains(slot(group, key).key())) {
+            throw new OverlayException(
+                    "cannot record " + key + ": members of earlier releases accept only " + RecordTable.QUOTA
+                            + " records with deployments and images from " + self + "; upgrade "
+                            + NameList.abbreviated(earlierMembers, NAMES_MAX)
+                            + ", or use another deployer");
+        }
     }
 
     /** Signs and stores this node's ledger of a deployment. */
@@ -188,10 +212,16 @@ public final class DeploymentRecords {
     }
 
     /** Signs and stores a change to the pushed images. Records with additions come first, so that a crash leaves too many tags rather than too few. */
-    void writeImages(String group, List<PushedImage> added, List<PushedImage> removed) {
+    void writeImages(String group, List<PushedImage> added, List<PushedImage> removed, List<String> earlierMembers) {
         synchronized (ownKeys) {
+            long freeCount = Math.min(
+                    RecordTable.IMAGE_QUOTA
+                            - ownKeys.stream()
+                                    .filter(own -> own.startsWith(ImageRecords.PREFIX))
+                                    .count(),
+                    earlierMembers.isEmpty() ? Long.MAX_VALUE : RecordTable.QUOTA - ownKeys.size());
             Iterator<String> freeKeys = Stream.generate(() -> ImageRecords.newKey(group))
-                    .limit(Math.max(0, RecordTable.QUOTA - ownKeys.size()))
+                    .limit(Math.max(0, freeCount))
                     .iterator();
             Map<String, ImagePage> changed = images.view(group).pages().change(self, added, removed, freeKeys);
             // A record that members cannot read would remove all its tags.

@@ -14,7 +14,11 @@ import java.util.concurrent.CompletionStage;
 
 /** The deployments of one group on this node, which outlive its sessions. Thread-safe. */
 public final class DeploymentService {
+    /** The directory in the state directory that holds, for each group, the versions of a deployer without a receive directory. */
+    public static final String OWN_STORES = "deployed";
+
     private final DeployContext context;
+    private final PatchBases bases;
     private final Followers followers;
     private final Rollouts rollouts;
     private final StatusQueries queries;
@@ -37,7 +41,8 @@ public final class DeploymentService {
             QueryService queries,
             ReceiveStorage storage,
             VersionSupply transfers,
-            Optional<Path> stateDirectory) {}
+            Optional<Path> stateDirectory,
+            boolean makesPatches) {}
 
     /** Responds to the other members from now on. */
     public DeploymentService(Wiring wiring) {
@@ -47,27 +52,32 @@ public final class DeploymentService {
                 wiring.records(),
                 wiring.storage(),
                 wiring.stateDirectory()
-                        .map(directory -> directory.resolve("deployed").resolve(host.group())),
+                        .map(directory -> directory.resolve(OWN_STORES).resolve(host.group())),
                 new DeployThread(host.self().name()));
         ContentSupply supply = new ContentSupply(context, wiring.queries(), this::demand);
         this.savings = new SavingsSurvey(host, wiring.queries());
         RootRequests root = new RootRequests(host, wiring.queries(), supply::wanted);
+        this.bases = new PatchBases(context, root, supply, wiring.makesPatches());
         this.followers = new Followers(context, root);
         MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::report);
         this.rollouts = new Rollouts(context, surveys);
         this.queries = new StatusQueries(context, surveys);
-        this.commands = new OperatorCommands(context, surveys, rollouts, supply);
+        this.commands = new OperatorCommands(context, surveys, rollouts, supply, bases);
 
         this.imageThread = new DeployThread(host.self().name() + "-image");
         DeployContext imageContext = context.on(imageThread);
         this.images = new ImageFollowers(imageContext, root);
         this.imageCommands = new ImageCommands(
-                imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state), savings);
-        wiring.transfers().acceptDeployed(header -> followers.accept(header).or(() -> images.accept(header)));
+                imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state), savings, bases);
+        wiring.transfers()
+                .acceptDeployed(header ->
+                        followers.accept(header).or(() -> images.accept(header)).or(() -> bases.accept(header)));
     }
 
     private SupplyPlan.Demand demand(DeployMessages.Want want) {
-        return ImageVersions.isName(want.name()) ? images.demand(want) : followers.demand(want);
+        return bases.demand(want)
+                .orElseGet(() ->
+                        want.purpose() == DeployMessages.Purpose.IMAGE ? images.demand(want) : followers.demand(want));
     }
 
     private Report report(DeployMessages.Probe probe) {
@@ -131,6 +141,8 @@ public final class DeploymentService {
                         image.digest(),
                         follower.flatMap(one -> one.layout(image.content())),
                         follower.filter(one -> one.hasArrived(image.content())).isPresent(),
+                        () -> follower.filter(one -> one.isComplete(image.content()))
+                                .isPresent(),
                         () -> follower.ifPresent(one -> one.verify(image.content()))))
                 .toList();
     }

@@ -17,6 +17,7 @@ import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.text.UnreachableNote;
 import java.nio.file.Path;
 import java.util.List;
@@ -92,7 +93,7 @@ record DeploymentsView(
     }
 
     private static void requireNoImage(String name) {
-        if (ImageVersions.isName(name)) {
+        if (StoredImages.isName(name)) {
             throw new OverlayException("the name " + name + " is reserved for pushed images; use 'banyan image'");
         }
     }

@@ -147,7 +147,7 @@ final class FollowerRunner implements Follower.Actions {
                 last.environments(),
                 last.environment(),
                 last.isTarget(),
-                last.report().with(Report.Flag.VERIFYING, isRequested));
+                last.report().with(Report.Flag.VERIFYING, isRequested).noting(programs.note()));
     }
 
     /** Any thread. */
@@ -286,7 +286,7 @@ final class FollowerRunner implements Follower.Actions {
     @Override
     public void request(Content content, String generation) {
         if (!content.digest().isEmpty()) {
-            root.content(new DeployMessages.Want(name, content, generation));
+            root.content(DeployMessages.Want.ofDeployment(name, content, generation));
         }
     }
 

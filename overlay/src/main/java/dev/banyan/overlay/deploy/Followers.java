@@ -7,6 +7,7 @@ import dev.banyan.overlay.deploy.core.Standing;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.receive.Reservations;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.tree.config.Durations;
@@ -96,7 +97,7 @@ final class Followers {
     }
 
     private void update(String name) {
-        if (!started || context.directory().isEmpty() || ImageVersions.isName(name)) {
+        if (!started || context.directory().isEmpty() || StoredImages.isName(name)) {
             return;
         }
         try {

@@ -7,6 +7,7 @@ import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.text.NameList;
 import java.io.IOException;
@@ -15,14 +16,15 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -67,8 +69,10 @@ public final class ImageCommands {
     private final DeployContext context;
     private final ImageSurveys surveys;
     private final SavingsSurvey savings;
+    private final PatchBases bases;
 
-    ImageCommands(DeployContext context, ImageSurveys surveys, SavingsSurvey savings) {
+    ImageCommands(DeployContext context, ImageSurveys surveys, SavingsSurvey savings, PatchBases bases) {
+        this.bases = bases;
         this.context = context;
         this.surveys = surveys;
         this.savings = savings;
@@ -83,8 +87,33 @@ public final class ImageCommands {
     public CompletableFuture<Result> push(List<Source> sources, Options options) {
         return upToDate(options.selector()).thenCompose(replies -> {
             requireTargets(replies, options);
-            return context.thread().call(Duration.ZERO, () -> record(sources, options));
+            return context.thread()
+                    .call(Duration.ZERO, () -> storeAll(sources))
+                    .thenCompose(stored -> obtainBases(stored, options.selector())
+                            .thenCompose(done -> context.thread().call(Duration.ZERO, () -> record(stored, options))));
         });
+    }
+
+    private Map<Source, Content> storeAll(List<Source> sources) {
+        Map<String, Content> distinct = new HashMap<>();
+        Map<Source, Content> stored = new LinkedHashMap<>();
+        sources.forEach(source -> stored.put(
+                source, distinct.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source))));
+        return stored;
+    }
+
+    /** The base of an image is the last one of its repository, preferably for the same members. */
+    private CompletableFuture<?> obtainBases(Map<Source, Content> stored, String selector) {
+        List<CompletableFuture<?>> downloads = new ArrayList<>();
+        stored.forEach((source, content) -> {
+            List<PushedImage> earlier = catalog().of(source.repository());
+            String name = StoredImages.name(context.host().group(), source.repository());
+            Stream.concat(earlier.stream().filter(image -> image.selector().equals(selector)), earlier.stream())
+                    .findFirst()
+                    .ifPresent(base ->
+                            downloads.add(bases.obtain(DeployMessages.Want.ofImage(name, base.content()), content)));
+        });
+        return CompletableFuture.allOf(downloads.toArray(CompletableFuture<?>[]::new));
     }
 
     private static void requireTargets(SortedMap<String, ImageSurveys.Reply> replies, Options options) {
@@ -115,10 +144,7 @@ public final class ImageCommands {
                 .collect(Collectors.joining(", "));
     }
 
-    private Result record(List<Source> sources, Options options) {
-        Map<String, Content> stored = new HashMap<>();
-        Function<Source, Content> content =
-                source -> stored.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source));
+    private Result record(Map<Source, Content> stored, Options options) {
         ImageCatalog catalog = catalog();
         String selector = options.selector();
         PushedImage.Push push = new PushedImage.Push(
@@ -126,13 +152,13 @@ public final class ImageCommands {
                 CertificateNames.normalized(context.self()),
                 catalog.nextMillis(System.currentTimeMillis()),
                 selector);
-        List<PushedImage> added = sources.stream()
+        List<PushedImage> added = stored.keySet().stream()
                 .map(source -> new PushedImage(
                         push,
                         source.repository(),
                         source.tag(),
                         source.digest(),
-                        content.apply(source),
+                        Objects.requireNonNull(stored.get(source)),
                         options.pin() || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep().orElseGet(() -> catalog.keep(source.repository(), selector))))
                 .toList();
@@ -142,12 +168,13 @@ public final class ImageCommands {
                 .writeImages(
                         context.host().group(),
                         added,
-                        Stream.concat(expired.stream(), repeated.stream()).toList());
+                        Stream.concat(expired.stream(), repeated.stream()).toList(),
+                        context.host().earlierMembers());
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
     private Content store(Source image) {
-        String name = ImageVersions.name(context.host().group(), image.repository());
+        String name = StoredImages.name(context.host().group(), image.repository());
         try (DeploySource source = DeploySource.open(
                 image.layout(),
                 DirectoryOptions.defaults().withKeepVersions(0),
@@ -168,7 +195,12 @@ public final class ImageCommands {
         return upToDate("")
                 .thenCompose(replies -> requireAuthorised(catalog().named(repository, reference), replies))
                 .thenCompose(images -> context.thread().call(Duration.ZERO, () -> {
-                    context.records().writeImages(context.host().group(), List.of(), images);
+                    context.records()
+                            .writeImages(
+                                    context.host().group(),
+                                    List.of(),
+                                    images,
+                                    context.host().earlierMembers());
                     return images;
                 }))
                 .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
@@ -230,7 +262,7 @@ public final class ImageCommands {
                 images.stream()
                         .filter(image -> !isRetagged(image))
                         .map(image -> ReceivedDirectories.supplyName(
-                                ImageVersions.name(context.host().group(), image.repository()),
+                                StoredImages.name(context.host().group(), image.repository()),
                                 image.content().version()))
                         .distinct()
                         .toList(),

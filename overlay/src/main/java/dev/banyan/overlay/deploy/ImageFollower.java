@@ -1,22 +1,25 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.DownloadQueue;
 import dev.banyan.overlay.deploy.core.ImageStaging;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.VersionSupply;
+import dev.banyan.overlay.release.store.Integrity;
 import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.warning.WarningBackoff;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -33,6 +36,11 @@ final class ImageFollower {
     private final RootRequests root;
     private final String name;
 
+    /** Shared by all repositories. Guarded by itself, which is locked after {@link #staging}. */
+    private final DownloadQueue queue;
+
+    private final Consumer<String> turnPassed;
+
     /** Guarded by itself. */
     private final ImageStaging staging = new ImageStaging();
 
@@ -45,7 +53,11 @@ final class ImageFollower {
     private List<PushedImage> wanted = List.of();
     private boolean isWaiting;
 
-    ImageFollower(DeployContext context, RootRequests root, String name) {
+    /** @param turnPassed is told the repository that has the turn in the queue */
+    ImageFollower(
+            DeployContext context, RootRequests root, String name, DownloadQueue queue, Consumer<String> turnPassed) {
+        this.queue = queue;
+        this.turnPassed = turnPassed;
         this.context = context;
         this.root = root;
         this.name = name;
@@ -122,25 +134,25 @@ final class ImageFollower {
     }
 
     private void shareBlobs(Map<Content, StoredVersion> held) {
-        Map<Content, StoredVersion> earlier = new LinkedHashMap<>(held);
-        earlier.keySet().retainAll(published.held().keySet());
         held.forEach((content, version) -> {
-            if (earlier.putIfAbsent(content, version) == null) {
-                ImageVersions.shareBlobs(version, earlier.values());
+            if (!published.held().containsKey(content)) {
+                ImageVersions.shareBlobs(
+                        version, context.storage().directories().budget().index());
             }
         });
     }
 
-    private void request() {
+    /** Requests the next image that is due, if this repository has the turn. */
+    void request() {
         Optional<Content> next;
         synchronized (staging) {
             if (staging.lacking().isEmpty()) {
+                leaveQueue();
                 return;
             }
-            next = staging.request(context.host().nowNanos());
+            next = takeTurn() ? staging.request(context.host().nowNanos()) : Optional.empty();
         }
-        // An image has no generation, and an empty one would denote a dry run.
-        next.ifPresent(content -> root.content(new DeployMessages.Want(name, content, "image")));
+        next.ifPresent(content -> root.content(DeployMessages.Want.ofImage(name, content)));
         if (!isWaiting) {
             isWaiting = true;
             context.thread().later(ImageStaging.REQUEST_NANOS, () -> {
@@ -148,6 +160,50 @@ final class ImageFollower {
                 request();
             });
         }
+    }
+
+    private boolean takeTurn() {
+        if (!needsTurn()) {
+            leaveQueue();
+            return true;
+        }
+        synchronized (queue) {
+            Optional<String> before = queue.first();
+            boolean hasTurn = queue.take(context.host().nowNanos(), name);
+            if (!hasTurn && !queue.first().equals(before)) {
+                queue.first().ifPresent(turnPassed);
+            }
+            return hasTurn;
+        }
+    }
+
+    /** Small images reuse no layer, and need not wait for each other. */
+    private boolean needsTurn() {
+        return staging.lacking().stream().anyMatch(content -> content.streamBytes() >= TransferHeader.REUSE_BYTES_MIN);
+    }
+
+    private void leaveQueue() {
+        synchronized (queue) {
+            if (queue.leave(context.host().nowNanos(), name)) {
+                queue.first().ifPresent(turnPassed);
+            }
+        }
+    }
+
+    private boolean hasTurn() {
+        synchronized (queue) {
+            return queue.hasTurn(name);
+        }
+    }
+
+    /** Whether the member has all files of a version. If it has lost some, it downloads the version again. Blocking; any thread. */
+    boolean isComplete(Content content) {
+        StoredVersion version = published.held().get(content);
+        if (version != null && Integrity.missing(version, FileOpener.SYSTEM).isPresent()) {
+            verify(content);
+            return false;
+        }
+        return version != null;
     }
 
     /** Has the member read a version, and download it again if it is modified. Any thread. */
@@ -167,8 +223,9 @@ final class ImageFollower {
         return Optional.ofNullable(published.held().get(content)).map(StoredVersion::files);
     }
 
-    /** Any thread. */
+    /** Blocking; any thread. */
     ImageState state(PushedImage image) {
+        boolean isComplete = isComplete(image.content());
         synchronized (staging) {
             if (!published.inspected().contains(image)) {
                 return ImageState.of(ImageState.Kind.FETCHING);
@@ -177,8 +234,11 @@ final class ImageFollower {
                     .failure()
                     .or(() -> staging.failure(image.content()))
                     .map(cause -> new ImageState(ImageState.Kind.FAILED, cause))
-                    .orElseGet(() -> ImageState.of(
-                            layout(image.content()).isPresent() ? ImageState.Kind.READY : ImageState.Kind.FETCHING));
+                    .orElseGet(() -> isComplete
+                            ? ImageState.of(ImageState.Kind.READY)
+                            : new ImageState(
+                                    ImageState.Kind.FETCHING,
+                                    needsTurn() && !hasTurn() ? "queued behind the download of another image" : ""));
         }
     }
 
@@ -186,6 +246,9 @@ final class ImageFollower {
     Optional<SupplyPlan.Demand> demand(Content content) {
         synchronized (staging) {
             return staging.demand(context.host().nowNanos(), content)
+                    .map(demand -> demand.need() == SupplyPlan.Need.LACKING && needsTurn() && !hasTurn()
+                            ? SupplyPlan.Demand.NONE
+                            : demand)
                     .or(() -> layout(content).map(held -> SupplyPlan.Demand.NONE));
         }
     }
@@ -202,6 +265,9 @@ final class ImageFollower {
     }
 
     private VersionSupply.Arrival arrival(Content content, String holder) {
+        synchronized (queue) {
+            queue.receiving(name);
+        }
         return new VersionSupply.Arrival() {
             @Override
             public Optional<String> contentId() {
@@ -221,10 +287,12 @@ final class ImageFollower {
         if (known.isEmpty() && wanted.isEmpty()) {
             return;
         }
+        leaveQueue();
         // First, so that a version that has arrived is never reported as lacking.
         refresh();
         synchronized (staging) {
             staging.received(context.host().nowNanos(), content, holder, failure);
         }
+        request();
     }
 }

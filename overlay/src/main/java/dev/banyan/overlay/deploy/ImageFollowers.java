@@ -1,10 +1,12 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.deploy.core.DownloadQueue;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.VersionSupply;
 import dev.banyan.overlay.release.receive.Reservations;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.release.store.VersionLayout;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,12 +31,13 @@ final class ImageFollowers {
     private final DeployContext context;
     private final RootRequests root;
 
-    /** By {@link ImageVersions#name}. */
+    /** By {@link StoredImages#name}. */
     private final Map<String, ImageFollower> followers = new ConcurrentHashMap<>();
 
+    private final DownloadQueue queue = new DownloadQueue();
     private final AtomicBoolean isChanged = new AtomicBoolean();
     private final Runnable listener = this::changed;
-    private final Reservations.Source reserved = (directory, name) -> ImageVersions.isName(name);
+    private final Reservations.Source reserved = (directory, name) -> StoredImages.isName(name);
     private volatile boolean isStarted;
     private volatile boolean hasMirror;
 
@@ -80,7 +83,8 @@ final class ImageFollowers {
         }
         view.repositories()
                 .forEach((name, repository) -> followers
-                        .computeIfAbsent(name, absent -> new ImageFollower(context, root, name))
+                        .computeIfAbsent(
+                                name, absent -> new ImageFollower(context, root, name, queue, this::turnPassed))
                         .update(view.trusted().of(repository), selected(repository)));
         Map.copyOf(followers).forEach((name, follower) -> {
             if (!view.repositories().containsKey(name)) {
@@ -102,13 +106,17 @@ final class ImageFollowers {
         try {
             // Left by a node that stopped between a removal and the deletion.
             for (String name : VersionLayout.names(directory)) {
-                if (ImageVersions.isName(name) && !followers.containsKey(name)) {
+                if (StoredImages.isName(name) && !followers.containsKey(name)) {
                     new ImageVersions(context, directory, name).delete();
                 }
             }
         } catch (IOException e) {
             LOG.warn("cannot delete the removed images in {}: {}", directory, e.toString());
         }
+    }
+
+    private void turnPassed(String name) {
+        context.thread().execute(() -> Optional.ofNullable(followers.get(name)).ifPresent(ImageFollower::request));
     }
 
     private boolean canServe() {
@@ -125,7 +133,7 @@ final class ImageFollowers {
 
     Optional<ImageFollower> of(String repository) {
         return Optional.ofNullable(
-                followers.get(ImageVersions.name(context.host().group(), repository)));
+                followers.get(StoredImages.name(context.host().group(), repository)));
     }
 
     ImageState state(ImageSurveys.Probe probe) {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 
 /** The image records of one group. Merges them, and packs an author's changes into its own. Immutable. */
 record ImagePages(Map<RecordId, ImagePage> pages) {
-    /** The records that one author uses for images, so that its deployments keep the other half of its quota. */
+    /** The records that one author uses for the images of a group. */
     static final int PAGES_MAX = RecordTable.QUOTA / 2;
 
     ImageCatalog catalog(Predicate<String> authors) {

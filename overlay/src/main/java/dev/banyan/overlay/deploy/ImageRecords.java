@@ -1,15 +1,15 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.deploy.core.ImageCatalog;
-import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.records.core.RecordTable;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.security.CertificateNames;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** The pushed images in a node's durable records, for all its groups. Thread-safe; no method blocks. */
 final class ImageRecords {
     /** The beginning of the records' keys. */
-    static final String PREFIX = "images/";
+    static final String PREFIX = RecordTable.IMAGES;
 
     private static final Logger LOG = LoggerFactory.getLogger(ImageRecords.class);
 
@@ -30,7 +30,7 @@ final class ImageRecords {
      *
      * @param followed those of the authors in {@code banyan.deploy.from}, which this member serves
      * @param trusted those and its own, on which its commands build
-     * @param repositories by {@link ImageVersions#name}
+     * @param repositories by {@link StoredImages#name}
      */
     record View(ImagePages pages, ImageCatalog followed, ImageCatalog trusted, Map<String, String> repositories) {}
 
@@ -96,7 +96,7 @@ final class ImageRecords {
                     Stream.concat(followed.repositories().stream(), trusted.repositories().stream())
                             .distinct()
                             .collect(Collectors.toMap(
-                                    repository -> ImageVersions.name(group, repository), repository -> repository)));
+                                    repository -> StoredImages.name(group, repository), repository -> repository)));
         });
     }
 
@@ -107,11 +107,5 @@ final class ImageRecords {
                 .filter(one -> one.getKey().author().equals(normalized) && isIn(group, one.getKey()))
                 .mapToLong(Map.Entry::getValue)
                 .sum();
-    }
-
-    /** As {@link ImageCatalog#ledgers}, for the repository that is stored under a name. */
-    SortedMap<String, Ledger> ledgers(String group, String name) {
-        View view = view(group);
-        return view.trusted().ledgers(view.repositories().getOrDefault(name, ""));
     }
 }

@@ -2,22 +2,25 @@ package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
-import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.manifest.FileStatus;
+import dev.banyan.overlay.release.store.Integrity;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.release.store.Versions;
+import dev.banyan.overlay.storage.ContentIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,9 +28,6 @@ import org.slf4j.LoggerFactory;
 /** The images of one repository on disk. Each is a version of one deployed name, and an OCI layout. Blocking; one thread. */
 final class ImageVersions {
     private static final Logger LOG = LoggerFactory.getLogger(ImageVersions.class);
-    private static final Pattern NAME = Pattern.compile("banyan-image-[a-z0-9_-]*-[0-9a-f]{16}");
-    private static final int READABLE_CHARS_MAX = 60;
-    private static final String BLOBS = "blobs/sha256";
 
     private final String group;
     private final DeployedName deployed;
@@ -39,22 +39,11 @@ final class ImageVersions {
         this.versions = context.storage().directories().versions(directory, name);
     }
 
-    /** The name under which members store a repository. */
-    static String name(String group, String repository) {
-        String readable = repository.substring(Math.max(0, repository.length() - READABLE_CHARS_MAX));
-        return "banyan-image-" + readable.replaceAll("[^a-z0-9-]", "_") + "-"
-                + Sha256.hex(group + " " + repository).substring(0, 16);
-    }
-
-    static boolean isName(String name) {
-        return NAME.matcher(name).matches();
-    }
-
-    /** The copies of these versions that are not known to be modified, in the same order. */
+    /** The copies of these versions that are complete and not known to be modified, in the same order. */
     Map<Content, StoredVersion> find(List<Content> contents) throws IOException {
         Map<VersionId, StoredVersion> intact = new HashMap<>();
         versions.all().stream()
-                .filter(version -> version.modification().isEmpty())
+                .filter(version -> version.modification().isEmpty() && isComplete(version))
                 .forEach(version -> intact.put(version.metadata().id(), version));
         Map<Content, StoredVersion> found = new LinkedHashMap<>();
         for (Content content : contents) {
@@ -62,6 +51,19 @@ final class ImageVersions {
                     .ifPresent(version -> found.put(content, version));
         }
         return found;
+    }
+
+    private boolean isComplete(StoredVersion version) {
+        Optional<String> missing = Integrity.missing(version, versions.opener());
+        if (missing.isPresent() && Files.exists(version.directory())) {
+            LOG.warn("{} is damaged, and is downloaded again: {}", version.directory(), missing.get());
+            try {
+                version.recordModification(missing);
+            } catch (IOException e) {
+                LOG.debug("cannot record the condition of {}", version.directory(), e);
+            }
+        }
+        return missing.isEmpty();
     }
 
     /** Reads a version, so that it is no longer found if it is modified. */
@@ -113,24 +115,44 @@ final class ImageVersions {
         }
     }
 
-    /** Replaces the blobs that other versions have too with hard links. Without hard links, each version keeps its copy. */
-    static void shareBlobs(StoredVersion added, Collection<StoredVersion> others) {
+    /**
+     * Replaces the blobs that the node also has elsewhere with hard links: those of earlier releases, of small images, and of concurrent downloads. Without
+     * hard links, each version keeps its copy.
+     */
+    static void shareBlobs(StoredVersion added, ContentIndex stored) {
         Path link = added.directory().resolve("blob" + AtomicFile.TEMPORARY_SUFFIX);
-        try (Stream<Path> blobs = Files.list(added.files().resolve(BLOBS))) {
+        try (Stream<Path> blobs = Files.list(added.files().resolve(StoredImages.BLOBS))) {
             for (Path blob : blobs.toList()) {
-                Path same = others.stream()
-                        .filter(other -> other.number() != added.number())
-                        .map(other -> other.files().resolve(BLOBS).resolve(blob.getFileName()))
-                        .filter(Files::isRegularFile)
-                        .findFirst()
+                // All copies of a blob choose the one with the most names, and so converge on it.
+                Path same = stored.withDigest(String.valueOf(blob.getFileName()), Files.size(blob)).stream()
+                        .filter(other -> isLinkable(other, blob))
+                        .max(Comparator.comparingInt(ImageVersions::linkCount))
                         .orElse(blob);
-                if (!Files.isSameFile(same, blob) && Files.mismatch(same, blob) < 0) {
+                if (linkCount(same) >= linkCount(blob) && !same.equals(blob) && Files.mismatch(same, blob) < 0) {
                     Files.deleteIfExists(link);
                     AtomicFile.at(blob).moveFrom(Files.createLink(link, same));
                 }
             }
         } catch (IOException | UnsupportedOperationException e) {
             LOG.warn("{} keeps its own copy of layers that other images have too: {}", added.directory(), e.toString());
+        }
+    }
+
+    /** Cache entries are left out, because they are not synced. */
+    private static boolean isLinkable(Path other, Path blob) {
+        try {
+            return Objects.equals(other.getFileName(), blob.getFileName()) && !Files.isSameFile(other, blob);
+        } catch (IOException e) {
+            return false;
+        }
+    }
+
+    private static int linkCount(Path file) {
+        try {
+            FileStatus.Identity identity = FileStatus.of(file).identity();
+            return identity == null ? 1 : identity.names();
+        } catch (IOException e) {
+            return 0;
         }
     }
 }

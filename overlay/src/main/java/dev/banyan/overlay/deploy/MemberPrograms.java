@@ -10,12 +10,14 @@ import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.hook.Invocation;
 import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.release.store.StoredVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
@@ -38,6 +40,8 @@ final class MemberPrograms {
     private final DeployContext context;
     private final DeployedName versions;
     private final Supplier<String> environment;
+
+    private volatile String note = "";
 
     /** The last hook of an activation. */
     private @Nullable Invocation cancellable;
@@ -71,7 +75,13 @@ final class MemberPrograms {
         return Objects.requireNonNull(context.settings().commands().get(program));
     }
 
+    /** What the last activation has to report despite its success; empty if nothing. Any thread. */
+    String note() {
+        return note;
+    }
+
     void activate(Installed installed, Intent intent, Consumer<Follower.Result> done) {
+        note = "";
         LOG.info(
                 "activating version {} of {} (generation {} from {})",
                 VersionId.abbreviate(installed.content().version()),
@@ -81,14 +91,26 @@ final class MemberPrograms {
         Invocation invocation = invocation(installed, intent);
         cancellable = invocation;
         inBackground("activate", done, () -> {
+            Optional<StoredVersion> replaced = versions.current();
+            // After the hook, so that the switch is not delayed and the application has stopped writing.
+            Consumer<Follower.Result> noting = result -> Callbacks.POOL.execute(() -> {
+                try {
+                    note = replaced.filter(any -> result.failure().isEmpty())
+                            .map(versions::unsharedNote)
+                            .orElse("");
+                } finally {
+                    done.accept(result);
+                }
+            });
             Path linked = versions.activate(
                     installed.content(), intent, intent.author() + "/deployment/" + UUID.randomUUID());
             if (installed.run().isEmpty() || !context.settings().hasHook()) {
-                done.accept(Follower.Result.OK);
+                noting.accept(Follower.Result.OK);
             } else {
                 context.storage()
                         .hooks()
-                        .runDeployed(installed.run(), invocation, linked, run -> done.accept(result("the hook", run)));
+                        .runDeployed(
+                                installed.run(), invocation, linked, run -> noting.accept(result("the hook", run)));
             }
         });
     }

@@ -12,6 +12,7 @@ import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Rollback;
 import dev.banyan.overlay.deploy.core.Sharing;
@@ -49,6 +50,7 @@ final class OperatorCommands {
     private final MemberSurveys surveys;
     private final Rollouts rollouts;
     private final ContentSupply supply;
+    private final PatchBases bases;
 
     /** A generation that a command has started or continued, with warnings. */
     record Started(String generation, List<String> notes) {}
@@ -69,7 +71,9 @@ final class OperatorCommands {
         CompletionStage<Build> get(Request request, boolean isDryRun);
     }
 
-    OperatorCommands(DeployContext context, MemberSurveys surveys, Rollouts rollouts, ContentSupply supply) {
+    OperatorCommands(
+            DeployContext context, MemberSurveys surveys, Rollouts rollouts, ContentSupply supply, PatchBases bases) {
+        this.bases = bases;
         this.context = context;
         this.surveys = surveys;
         this.rollouts = rollouts;
@@ -224,6 +228,8 @@ final class OperatorCommands {
                         + " yet; select its members with --where"));
         return survey(key, selector).thenApply(survey -> {
             requireSupport(key, options, survey);
+            context.records()
+                    .requireRoomFor(context.host().group(), key, context.host().earlierMembers());
             Commands commands = commands(key, survey);
             requireNoOverlap(commands, key, selector);
             Strategy strategy = strategy(key, options);
@@ -262,8 +268,20 @@ final class OperatorCommands {
 
     /** A file or directory on this node. */
     Origin path(Path path) {
-        return (request, isDryRun) ->
-                CompletableFuture.supplyAsync(() -> read(path, request, isDryRun), Callbacks.POOL);
+        return (request, isDryRun) -> CompletableFuture.supplyAsync(() -> read(path, request, isDryRun), Callbacks.POOL)
+                .thenCompose(
+                        build -> isDryRun ? CompletableFuture.completedFuture(build) : withBase(request.key(), build));
+    }
+
+    private CompletableFuture<Build> withBase(DeploymentKey key, Build build) {
+        return context.trusted(key)
+                .live()
+                .flatMap(head -> (head.phase() == Progress.Phase.COMPLETE
+                                ? Optional.of(head.intent().desired())
+                                : head.lastStable())
+                        .map(base -> DeployMessages.Want.ofDeployment(key.name(), base, head.id())))
+                .map(base -> bases.obtain(base, build.content()).thenApply(done -> build))
+                .orElseGet(() -> CompletableFuture.completedFuture(build));
     }
 
     private Build read(Path path, Request request, boolean isDryRun) {
@@ -329,7 +347,7 @@ final class OperatorCommands {
     }
 
     private CompletionStage<Set<String>> holders(DeploymentKey key, Content content) {
-        return supply.locate(new DeployMessages.Want(key.name(), content, ""))
+        return supply.locate(DeployMessages.Want.ofLookup(key.name(), content))
                 .thenApply(holdings -> holdings.entrySet().stream()
                         .filter(member -> member.getValue().holds())
                         .map(Map.Entry::getKey)

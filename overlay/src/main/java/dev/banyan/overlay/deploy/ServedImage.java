@@ -2,12 +2,20 @@ package dev.banyan.overlay.deploy;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 
 /**
  * An image that an authorised deployer has pushed to this member.
  *
  * @param layout its OCI layout; empty while the member has no intact copy
  * @param hasArrived whether it has or had a copy
+ * @param isComplete whether all its files are present; if not, the member downloads it again. Blocks
  * @param verify has the member read its copy, and replace it if it is modified; does not block
  */
-public record ServedImage(String tag, String digest, Optional<Path> layout, boolean hasArrived, Runnable verify) {}
+public record ServedImage(
+        String tag,
+        String digest,
+        Optional<Path> layout,
+        boolean hasArrived,
+        BooleanSupplier isComplete,
+        Runnable verify) {}

@@ -9,6 +9,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -32,7 +33,10 @@ public final class AtomicFile {
     /** Suffix of a file that is being written. A crash can leave one behind; the next write removes it. */
     public static final String TEMPORARY_SUFFIX = ".new";
 
+    private static final int SECTOR_BYTES = 512;
+
     private static final Logger LOG = LoggerFactory.getLogger(AtomicFile.class);
+    private static final Set<OpenOption> OVERWRITE = Set.of(StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
     private static final Set<StandardOpenOption> READ = Set.of(StandardOpenOption.READ);
     private static final Set<StandardOpenOption> CREATE =
             Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
@@ -108,6 +112,27 @@ public final class AtomicFile {
     /** Replaces the content. If this fails, the file is unchanged. */
     public void write(byte[] content) throws IOException {
         stage(content).commit();
+    }
+
+    /**
+     * As {@link #write(byte[])}, but overwrites the existing file if there is no room for a second one. That needs no new block, and is atomic for a
+     * file of one sector, except that the new length follows the content.
+     */
+    public void writeEvenIfFull(byte[] content) throws IOException {
+        try {
+            write(content);
+        } catch (IOException e) {
+            if (content.length > SECTOR_BYTES || !Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
+                throw e;
+            }
+            try (FileChannel channel = opener.open(path, OVERWRITE)) {
+                setup.apply(path);
+                for (ByteBuffer bytes = ByteBuffer.wrap(content); bytes.hasRemaining(); ) {
+                    channel.write(bytes, bytes.position());
+                }
+                channel.truncate(content.length).force(true);
+            }
+        }
     }
 
     /** Writes and syncs the temporary file only, so that a caller can write several files before it replaces any. */

@@ -262,6 +262,7 @@ public final class FetchRequests {
             throws SharedCopy.Failure {
         String key = content.cacheKey().orElseThrow();
         adoptFormerEntry(content, key);
+        adoptStoredLayer(content, key);
         HttpUrl url = content.request().url();
         store().history().requested(url.server(), url.path(), key, content.bytes());
         FetchRequest.Mode mode = preload == null ? FetchRequest.Mode.DOWNLOAD : FetchRequest.Mode.PRELOAD;
@@ -286,6 +287,18 @@ public final class FetchRequests {
                 }
             });
         });
+    }
+
+    /** Only for a blob that a registry has granted to the client under this digest, so that a digest alone does not open a pushed image. */
+    private void adoptStoredLayer(OriginContent content, String key) {
+        if (!content.request().url().path().endsWith("/blobs/" + key) || isInUse(key)) {
+            return;
+        }
+        for (Path layer : store().storedElsewhere(key, content.bytes())) {
+            if (store().adopt(key, content.request().name(), layer)) {
+                return;
+            }
+        }
     }
 
     private void adoptFormerEntry(OriginContent content, String key) {
@@ -353,7 +366,7 @@ public final class FetchRequests {
 
     /** Reserves room in the cache and labels the entry. Returns why that is impossible. Blocks. */
     Optional<String> reserve(String key, String name, long bytes) {
-        Optional<String> noRoom = store().space().reserve(key, bytes, fetches::isInUse, fetches::evicted);
+        Optional<String> noRoom = store().space().reserve(key, name, bytes);
         if (noRoom.isEmpty()) {
             store().label(key, name);
         }

@@ -10,6 +10,7 @@ import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.fetch.origin.Retries;
 import dev.banyan.overlay.fetch.origin.TlsFiles;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
+import dev.banyan.overlay.storage.DiskBudget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
@@ -36,9 +37,9 @@ public final class FetchResources implements AutoCloseable {
     private volatile TlsFiles.Source registryTls = server -> TlsFiles.NONE;
 
     /** @param name of the node, for its threads */
-    public FetchResources(OriginSettings settings, String name) {
+    public FetchResources(OriginSettings settings, String name, DiskBudget budget) {
         this.settings = settings;
-        this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax()));
+        this.store = settings.directory().map(directory -> new ContentCache(directory, settings.bytesMax(), budget));
         this.blocking = new FetchPool("banyan-" + name + "-fetch", CLIENT_THREADS_MAX, "download clients");
         this.downloads = new FetchPool("banyan-" + name + "-download", DOWNLOAD_THREADS_MAX, "downloads");
         this.wiring = new FetchWiring(this::origin, blocking, given, System::nanoTime, Retries::pause);

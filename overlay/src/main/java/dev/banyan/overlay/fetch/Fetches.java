@@ -16,6 +16,7 @@ import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.fetch.cache.BundleContent;
+import dev.banyan.overlay.fetch.cache.CacheSpace;
 import dev.banyan.overlay.fetch.cache.CachedFile;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.DownloadHistory;
@@ -53,7 +54,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The shell of {@link FetchCore}: runs its downloads and transfers. On the group's event loop, except where noted. */
-public final class Fetches implements FetchHandler {
+public final class Fetches implements FetchHandler, CacheSpace.User {
     private static final Logger LOG = LoggerFactory.getLogger(Fetches.class);
 
     /** Gives a bundle about one chunk per part. Smaller chunks cost more CPU time than they save in latency within a site. */
@@ -85,6 +86,7 @@ public final class Fetches implements FetchHandler {
         this.bundles = new Bundles(this, wiring, resources);
         this.requests = new FetchRequests(this, group, resources, lookups, outputs);
         this.preloads = new Preloads(this, wiring, announcer, resources);
+        resources.store().ifPresent(cache -> cache.space().add(this));
     }
 
     /** Where clients request content. Any thread. */
@@ -176,7 +178,8 @@ public final class Fetches implements FetchHandler {
     }
 
     /** Whether a file of the cache is being written or read. Any thread. */
-    boolean isInUse(Path file) {
+    @Override
+    public boolean isInUse(Path file) {
         PendingFetch pending = pendingByName.get(ContentCache.nameOf(file));
         return pending != null && pending.copy.isInUse();
     }
@@ -187,7 +190,8 @@ public final class Fetches implements FetchHandler {
     }
 
     /** Complete content has left the cache. Any thread. */
-    void evicted(String key) {
+    @Override
+    public void evicted(String key) {
         later(() -> core.evicted(key));
     }
 
@@ -222,6 +226,7 @@ public final class Fetches implements FetchHandler {
         queries.close(reason);
         bundles.close();
         outputs.close();
+        resources.store().ifPresent(cache -> cache.space().remove(this));
     }
 
     // ---- the group

@@ -334,6 +334,10 @@ public final class GroupMember implements Group {
         return features.deployments.get().api();
     }
 
+    public StorageSurvey storageSurvey() {
+        return features.usage.get();
+    }
+
     public DeploymentService deploymentService() {
         return features.deployments.get();
     }

@@ -1,5 +1,6 @@
 package dev.banyan.overlay.member;
 
+import dev.banyan.overlay.bulk.PatchMode;
 import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.group.GroupContext;
 import dev.banyan.overlay.group.GroupFeatures;
@@ -49,6 +50,7 @@ final class MemberFeatures {
     final MemberSites sites;
     final Lazy<TrafficSurvey> traffic;
     final Lazy<BottleneckSurvey> bottlenecks;
+    final Lazy<StorageSurvey> usage;
     final Topics topics;
     final InterruptionWatch interruptions;
     final DurableTopics durableTopics;
@@ -116,6 +118,7 @@ final class MemberFeatures {
                 history.get(),
                 members::names,
                 id -> session().features().sample(id)));
+        this.usage = new Lazy<>(() -> new StorageSurvey(state.questions(), services.usage()));
         this.interruptions = new InterruptionWatch(streams);
         this.topics = new Topics(name, streams, settings.topic(), host.nanoClock(), addressees, durableTopics);
         this.deployments = new Lazy<>(this::startDeployments);
@@ -136,7 +139,8 @@ final class MemberFeatures {
                 state.questions(),
                 storage.get(),
                 releases.get().supply(),
-                services.stateDirectory()));
+                services.stateDirectory(),
+                services.transfers().get().patchMode() != PatchMode.NEVER));
         service.start(sessions.placed());
         return service;
     }
@@ -150,6 +154,7 @@ final class MemberFeatures {
         queries.startOnQuery(QueryService.RESERVED + "image-", deployments);
         queries.startOnQuery(QueryService.RESERVED + "release", releases);
         queries.startOnQuery(TrafficSurvey.TOPIC, traffic);
+        queries.startOnQuery(StorageSurvey.TOPIC, usage);
         queries.startOnQuery(BottleneckSurvey.TOPIC, bottlenecks);
         queries.respondTo(Patches.OFFER, query -> session().features().patches().offered(query));
         queries.respondTo(

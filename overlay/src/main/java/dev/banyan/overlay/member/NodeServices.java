@@ -5,8 +5,10 @@ import dev.banyan.overlay.deploy.DeploymentWatch;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.patch.PatchResources;
+import dev.banyan.overlay.storage.StorageUsage;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** The node's resources for the features of its groups. */
 public record NodeServices(
@@ -16,4 +18,5 @@ public record NodeServices(
         DeploymentWatch deployments,
         DiskPool disk,
         Optional<Path> stateDirectory,
-        String mainGroup) {}
+        String mainGroup,
+        Supplier<StorageUsage> usage) {}

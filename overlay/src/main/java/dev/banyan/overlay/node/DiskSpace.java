@@ -1,7 +1,8 @@
 package dev.banyan.overlay.node;
 
-import dev.banyan.overlay.bulk.disk.FreeSpace;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.storage.FreeSpace;
+import dev.banyan.overlay.storage.StorageSettings;
 import java.io.File;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,11 +20,13 @@ final class DiskSpace {
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final Supplier<SortedMap<Path, String>> directories;
+    private final Supplier<StorageSettings> settings;
     private final AtomicBoolean looking = new AtomicBoolean();
     private volatile List<NodeStatus.Disk> last = List.of();
 
     /** @param directories with what the node keeps there, as {@link NodeStatus.Disk} says */
-    DiskSpace(Supplier<SortedMap<Path, String>> directories) {
+    DiskSpace(Supplier<SortedMap<Path, String>> directories, Supplier<StorageSettings> settings) {
+        this.settings = settings;
         this.directories = directories;
     }
 
@@ -42,8 +45,12 @@ final class DiskSpace {
             directories.get().forEach((directory, use) -> {
                 File file = directory.toAbsolutePath().normalize().toFile();
                 FreeSpace.of(file)
-                        .ifPresent(free ->
-                                disks.add(new NodeStatus.Disk(use, file.getPath(), free, file.getTotalSpace())));
+                        .ifPresent(free -> disks.add(new NodeStatus.Disk(
+                                use,
+                                file.getPath(),
+                                free,
+                                file.getTotalSpace(),
+                                settings.get().reserveOf(file.getTotalSpace()))));
             });
             last = List.copyOf(disks);
             return last;

@@ -2,7 +2,6 @@ package dev.banyan.overlay.node;
 
 import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.deploy.DeploymentFile;
 import dev.banyan.overlay.deploy.DeploymentWatch;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.hook.Hooks;
@@ -37,27 +36,29 @@ final class NodeFeatures {
             NodeSettings settings,
             Supplier<TransferFactory> factory,
             DiskPool disk,
+            NodeStorage storage,
             Optional<NodeTls> tls,
             DeploymentWatch deployments) {
         return new NodeServices(
-                new Lazy<>(() -> transfers(settings, factory.get(), disk, tls)),
-                new Lazy<>(() -> new FetchResources(settings.origin(), settings.name())),
+                new Lazy<>(() -> transfers(settings, factory.get(), disk, storage, tls)),
+                new Lazy<>(() -> new FetchResources(settings.origin(), settings.name(), storage.budget())),
                 new Lazy<>(() -> new PatchResources(
-                        settings.name(), settings.bulk().patch(), settings.send(), settings.stateDirectory())),
+                        settings.name(),
+                        settings.bulk().patch(),
+                        settings.send(),
+                        settings.stateDirectory(),
+                        storage.budget())),
                 deployments,
                 disk,
                 settings.stateDirectory(),
-                settings.mainGroup());
+                settings.mainGroup(),
+                storage::usageForMembers);
     }
 
     private static TransferServices transfers(
-            NodeSettings settings, TransferFactory factory, DiskPool disk, Optional<NodeTls> tls) {
+            NodeSettings settings, TransferFactory factory, DiskPool disk, NodeStorage storage, Optional<NodeTls> tls) {
         ReceivedDirectories directories = new ReceivedDirectories(
-                settings.bulk().receiveOwners(),
-                FileOpener.SYSTEM,
-                InstantSource.system(),
-                disk::offer,
-                path -> DeploymentFile.pinnedIds(path));
+                settings.bulk().receiveOwners(), FileOpener.SYSTEM, storage.pruning(), storage.budget());
         // Without a state directory there is no hook.
         Hooks hooks = new Hooks(
                 settings.hook(),

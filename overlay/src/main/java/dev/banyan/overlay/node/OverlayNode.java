@@ -101,6 +101,7 @@ public final class OverlayNode implements Overlay {
     private final ScheduledExecutorService timer;
 
     private final NodeServices services;
+    private final NodeStorage storage;
     private final Pacer sourceLimit;
     private final Pacer crossSiteLimit;
     private volatile NodeLimits limits;
@@ -162,10 +163,13 @@ public final class OverlayNode implements Overlay {
                 settings.bulk().sourceLimitBitsPerSecond());
         this.sourceLimit = links.pacer(links.nextLoop(), limits.sourceBitsPerSecond());
         this.crossSiteLimit = links.pacer(links.nextLoop(), settings.bulk().crossSiteLimitBitsPerSecond());
+        this.storage = new NodeStorage(settings, groups.values(), disk);
         this.services = NodeFeatures.services(
                 settings,
-                () -> new TransferFactory(links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock),
+                () -> new TransferFactory(
+                        links, disk, settings.bulk(), sourceLimit, crossSiteLimit, clock, storage.budget()),
                 disk,
+                storage,
                 tls,
                 new DeploymentWatch(settings.name(), settings.deploy(), trust.records(), records));
         this.shutdown = new NodeShutdown(
@@ -254,6 +258,8 @@ public final class OverlayNode implements Overlay {
         started = true;
         UnreachablePoll.start(timer, settings.edge().isEdge(), control, groups.values());
         NodeFeatures.resume(settings, services);
+        var unused = timer.scheduleWithFixedDelay(
+                storage::maintain, 0, NodeStorage.MAINTENANCE_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** The node cannot stay; its owner hears of it by {@link #ended}. */
@@ -320,6 +326,11 @@ public final class OverlayNode implements Overlay {
     /** Returns the node's durable records, revocations and certificate renewal. */
     public NodeTrust trust() {
         return trust;
+    }
+
+    /** Returns the node's disk budget and usage. */
+    public NodeStorage storage() {
+        return storage;
     }
 
     /** Returns the HTTP client, cache and threads for downloads. */

@@ -50,7 +50,7 @@ final class StatusReporter {
     StatusReporter(OverlayNode node, Collection<GroupMember> groups) {
         this.node = node;
         this.groups = groups;
-        this.disks = new DiskSpace(this::directories);
+        this.disks = new DiskSpace(this::directories, () -> node.settings().storage());
     }
 
     /** Returns the directories that the node writes to, each with its use. */
@@ -230,7 +230,8 @@ final class StatusReporter {
                 stalls.count(),
                 stalls.nanos() / NANOS,
                 epochSeconds(certificates, Expiry::at),
-                epochSeconds(certificates, Expiry::since));
+                epochSeconds(certificates, Expiry::since),
+                node.storage().recentUsage());
     }
 
     private static SortedMap<String, Long> epochSeconds(

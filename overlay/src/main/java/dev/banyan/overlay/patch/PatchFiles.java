@@ -15,10 +15,13 @@ import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 
 /** Runs the codec on the files of transfers, until it is cancelled. Blocking. */
 record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
+    /** The temporary files grow with the input that is read, so the free space is checked after this much of it. */
+    private static final int CHECK_BYTES = 1 << 18;
 
     /** The size above which a patch is not worth restoring. */
     static long patchBytesMax(long targetBytes) {
@@ -34,8 +37,8 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
             try {
                 OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file));
                 if (PatchEncoder.encode(
-                        new Input(earlier, cancelled),
-                        new Input(target, cancelled),
+                        new Input(earlier, this, new AtomicLong()),
+                        new Input(target, this, new AtomicLong()),
                         out,
                         patchBytesMax(target.sizeBytes()),
                         resources::openScratch)) {
@@ -57,13 +60,17 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
         SourceContent earlier = base.opener().open();
         try {
             PatchDecoder.decode(
-                    new Input(earlier, cancelled), new Chunks(patch), targetBytes, target, resources::openScratch);
+                    new Input(earlier, this, new AtomicLong()),
+                    new Chunks(patch),
+                    targetBytes,
+                    target,
+                    resources::openScratch);
         } finally {
             earlier.close();
         }
     }
 
-    private record Input(SourceContent content, BooleanSupplier cancelled) implements PatchInput {
+    private record Input(SourceContent content, PatchFiles job, AtomicLong uncheckedBytes) implements PatchInput {
         @Override
         public long sizeBytes() {
             return content.sizeBytes();
@@ -71,8 +78,15 @@ record PatchFiles(PatchResources resources, BooleanSupplier cancelled) {
 
         @Override
         public void read(long position, byte[] into, int from, int length) throws IOException {
-            if (cancelled.getAsBoolean()) {
+            if (job.cancelled.getAsBoolean()) {
                 throw new IOException("the transfer has ended");
+            }
+            if (uncheckedBytes.addAndGet(length) > CHECK_BYTES) {
+                uncheckedBytes.set(0);
+                if (job.resources.budget.spareBytes(job.resources.scratch) < 0) {
+                    throw new IOException(
+                            "the disk of " + job.resources.scratch + " is too full for its temporary files");
+                }
             }
             content.read(
                     position, length, Unpooled.wrappedBuffer(into, from, length).clear());

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.patch;
 
 import dev.banyan.overlay.bulk.PatchMode;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.transfers.SendSettings;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
@@ -30,6 +31,7 @@ public final class PatchResources {
     final Path scratch;
 
     final Optional<SentVersions> sent;
+    final DiskBudget budget;
     /** One thread each, which bounds the heap. They are never interrupted, because that would close the files of a transfer. */
     final Executor encoder;
 
@@ -37,8 +39,10 @@ public final class PatchResources {
     final Executor finder;
 
     /** Schedules the pruning of the retained versions. */
-    public PatchResources(String node, PatchMode mode, SendSettings settings, Optional<Path> stateDirectory) {
+    public PatchResources(
+            String node, PatchMode mode, SendSettings settings, Optional<Path> stateDirectory, DiskBudget budget) {
         this.mode = mode;
+        this.budget = budget;
         this.scratch = settings.spool()
                 .directory()
                 .or(() -> stateDirectory)
@@ -48,8 +52,9 @@ public final class PatchResources {
         this.finder = thread(node, "finder");
         Executor writer = thread(node, "writer");
         Optional<Path> directory = stateDirectory.map(path -> path.resolve(SENT_DIRECTORY));
-        this.sent = directory.map(
-                path -> new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer));
+        this.sent = directory.map(path ->
+                new SentVersions(path, mode == PatchMode.NEVER ? 0 : settings.retainedBytesMax(), writer, budget));
+        sent.ifPresent(budget::add);
         if (directory.filter(Files::isDirectory).isPresent()) {
             writer.execute(sent.orElseThrow()::sweep);
         }

@@ -1,16 +1,21 @@
 package dev.banyan.overlay.patch;
 
-import dev.banyan.overlay.bulk.disk.FreeSpace;
 import dev.banyan.overlay.bulk.disk.SourceContent;
 import dev.banyan.overlay.bulk.disk.VersionedName;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.StorageArea;
+import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.storage.StoredItem;
 import io.netty.buffer.Unpooled;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -18,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -31,11 +37,11 @@ import org.slf4j.LoggerFactory;
  * Copies of the versions that this node has sent, as bases for the next ones. Each is the stream of a transfer, in a file named {@code 1.FAMILY.FINGERPRINT},
  * where 1 is the format. They are not synced, because recipients verify what a patch restores. Blocking; any thread.
  */
-final class SentVersions {
+final class SentVersions implements StorageArea {
     private static final Logger LOG = LoggerFactory.getLogger(SentVersions.class);
     private static final int FILES_MAX = 256;
     private static final Duration AGE_MAX = Duration.ofDays(30);
-    private static final long DISK_RESERVE_BYTES = 1L << 30;
+
     private static final int BLOCK_BYTES = 256 * 1024;
 
     /** How long a send waits for the copy of its predecessor. */
@@ -46,11 +52,13 @@ final class SentVersions {
     private final Path directory;
     private final long bytesMax;
     private final Executor writer;
+    private final DiskBudget budget;
     /** The last copy of each family that the writer has yet to finish. */
     private final Map<String, CompletableFuture<Void>> pending = new ConcurrentHashMap<>();
 
     /** @param writer runs one task at a time; may reject it */
-    SentVersions(Path directory, long bytesMax, Executor writer) {
+    SentVersions(Path directory, long bytesMax, Executor writer, DiskBudget budget) {
+        this.budget = budget;
         this.directory = directory;
         this.bytesMax = bytesMax;
         this.writer = writer;
@@ -94,17 +102,20 @@ final class SentVersions {
         try {
             AtomicFile.at(directory).withPermissions("rwx------").createDirectories();
             prune(bytesMax - bytes, prefix);
-            if (FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) < 2 * bytes + DISK_RESERVE_BYTES) {
-                throw new IOException("the disk is nearly full");
+            try (Claim room = budget.claimIfFree(temporary(), 2 * bytes)
+                    .orElseThrow(() -> new IOException("the disk is nearly full"))) {
+                room.require(bytes);
+                AtomicFile.writeUnsynced(directory.resolve(prefix + fingerprint), temporary(), out -> {
+                    byte[] block = new byte[BLOCK_BYTES];
+                    for (long position = 0; position < bytes; position += BLOCK_BYTES) {
+                        int length = (int) Math.min(BLOCK_BYTES, bytes - position);
+                        content.read(
+                                position, length, Unpooled.wrappedBuffer(block).clear());
+                        room.write(length);
+                        out.write(block, 0, length);
+                    }
+                });
             }
-            AtomicFile.writeUnsynced(directory.resolve(prefix + fingerprint), temporary(), out -> {
-                byte[] block = new byte[BLOCK_BYTES];
-                for (long position = 0; position < bytes; position += BLOCK_BYTES) {
-                    int length = (int) Math.min(BLOCK_BYTES, bytes - position);
-                    content.read(position, length, Unpooled.wrappedBuffer(block).clear());
-                    out.write(block, 0, length);
-                }
-            });
         } catch (IOException e) {
             LOG.info("cannot retain {} in {} as a base for patches: {}", content.path(), directory, e.getMessage());
         }
@@ -151,6 +162,26 @@ final class SentVersions {
                 }
             }
         }
+    }
+
+    @Override
+    public List<StoredItem> items() {
+        return copies().stream()
+                .map(copy -> new StoredItem(
+                        StorageKind.SENT,
+                        "",
+                        List.of(copy.path()),
+                        Instant.ofEpochMilli(copy.millis()),
+                        Optional.of(() -> Files.deleteIfExists(copy.path()))))
+                .toList();
+    }
+
+    @Override
+    public List<Path> withLength(Set<Long> lengths) {
+        return copies().stream()
+                .filter(copy -> lengths.contains(copy.bytes()))
+                .map(Copy::path)
+                .toList();
     }
 
     private List<Copy> copies() {

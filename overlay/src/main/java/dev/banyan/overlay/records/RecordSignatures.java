@@ -70,7 +70,7 @@ public final class RecordSignatures {
                 .filter(stamp -> stamp.id().author().equals(CertificateNames.normalized(node))
                         && stamp.sequence() <= PLAUSIBLE_SEQUENCE_MAX)
                 .map(RecordStamp::digest)
-                .limit(RecordTable.QUOTA)
+                .limit(RecordTable.QUOTA + RecordTable.IMAGE_QUOTA)
                 .toList();
     }
 

@@ -1,20 +1,31 @@
 package dev.banyan.overlay.records;
 
+import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.storage.FreeSpace;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Applies the changes of the record table to its files, and keeps those that fail for a retry. Blocks; not thread-safe. */
 final class RecordWriter {
     private static final Logger LOG = LoggerFactory.getLogger(RecordWriter.class);
+
+    /** A file in the state directory that only holds space. */
+    private static final String SPARE = "spare";
+
+    private static final int SPARE_BYTES = 4 * DurableRecord.BYTES_MAX;
+    private static final long SPARE_FREE_BYTES_MIN = 1 << 20;
 
     private final RecordFiles files;
 
@@ -50,7 +61,7 @@ final class RecordWriter {
             Map.Entry<RecordId, Optional<DurableRecord>> change = changes.next();
             try {
                 if (change.getValue().isPresent()) {
-                    files.write(change.getValue().get());
+                    write(change.getValue().get());
                 } else {
                     files.delete(change.getKey());
                 }
@@ -69,6 +80,29 @@ final class RecordWriter {
         if (warned && unsaved.isEmpty()) {
             warned = false;
             LOG.info("all records are stored again");
+        }
+    }
+
+    /** Gives up the spare file on a full disk, so that a rollback is not forgotten with the next restart. */
+    private void write(DurableRecord record) throws IOException {
+        Path spare = files.directory().resolveSibling(SPARE);
+        try {
+            files.write(record);
+        } catch (IOException e) {
+            if (!Files.deleteIfExists(spare)) {
+                throw e;
+            }
+            files.write(record);
+        }
+        if (Files.notExists(spare) && FreeSpace.of(files.directory().toFile()).orElse(0) > SPARE_FREE_BYTES_MIN) {
+            // Random, so that a file system cannot compress it.
+            byte[] content = new byte[SPARE_BYTES];
+            ThreadLocalRandom.current().nextBytes(content);
+            try {
+                AtomicFile.at(spare).write(content);
+            } catch (IOException e) {
+                LOG.debug("cannot write {}", spare, e);
+            }
         }
     }
 }

@@ -160,10 +160,12 @@ public final class NodeMetrics {
     private void add(NodeStatus.Resources resources) {
         Map<Map<String, String>, Long> free = new LinkedHashMap<>();
         Map<Map<String, String>, Long> size = new LinkedHashMap<>();
+        Map<Map<String, String>, Long> reserve = new LinkedHashMap<>();
         resources.disks().forEach(disk -> {
             Map<String, String> labels = Map.of("use", disk.use(), "directory", disk.directory());
             free.put(labels, disk.freeBytes());
             size.put(labels, disk.sizeBytes());
+            reserve.put(labels, Objects.requireNonNullElse(disk.reserveBytes(), 0L));
         });
         all.gauges(
                 "banyan_disk_free_bytes",
@@ -171,6 +173,17 @@ public final class NodeMetrics {
                         + " fetched or spool.",
                 free);
         all.gauges("banyan_disk_size_bytes", "Size of the file system of a directory.", size);
+        all.gauges(
+                "banyan_disk_reserve_bytes",
+                "Free space that the node leaves on the file system of a directory.",
+                reserve);
+        Map<Map<String, String>, Long> stored = new LinkedHashMap<>();
+        Objects.requireNonNullElse(resources.storedBytes(), Map.<String, Long>of())
+                .forEach((kind, bytes) -> stored.put(Map.of("kind", kind), bytes));
+        all.gauges(
+                "banyan_stored_bytes",
+                "Disk space that the node uses, by kind. It is measured at most once a minute.",
+                stored);
         all.gauge(
                 "banyan_disk_tasks",
                 "Disk reads, writes and verifications that are queued or running.",

@@ -129,6 +129,7 @@ public record NodeStatus(
      * @param certificateEnds expiry of the node's certificate ({@code node}) and its CA's ({@code authority}), in
      *     seconds since the Unix epoch; empty without TLS
      * @param certificateStarts start of validity of the same certificates; null from an older node
+     * @param storedBytes disk usage by kind, as last measured; empty before the first measurement, and null from an older node
      */
     public record Resources(
             List<Disk> disks,
@@ -138,7 +139,8 @@ public record NodeStatus(
             long loopStalls,
             double loopStallSeconds,
             SortedMap<String, Long> certificateEnds,
-            @Nullable SortedMap<String, Long> certificateStarts) {
+            @Nullable SortedMap<String, Long> certificateStarts,
+            @Nullable SortedMap<String, Long> storedBytes) {
         public Resources {
             disks = List.copyOf(disks);
         }
@@ -149,8 +151,14 @@ public record NodeStatus(
      *
      * @param use {@code received}, {@code state}, {@code fetched} or {@code spool}
      * @param freeBytes space available to the node's user
+     * @param reserveBytes the part of it that the node leaves free; null from an older node
      */
-    public record Disk(String use, String directory, long freeBytes, long sizeBytes) {}
+    public record Disk(
+            String use,
+            String directory,
+            long freeBytes,
+            long sizeBytes,
+            @Nullable Long reserveBytes) {}
 
     /**
      * The certificate that expires first: the node's own or one in its chain.

@@ -102,7 +102,8 @@ public final class FileSender implements ReleaseSender {
         this.traces = wiring.history().traces();
         this.stamps = stamps;
         this.ended = wiring.group().ended().toCompletableFuture();
-        this.spool = new Spool(settings.spool(), settings.chunkBytesMax());
+        this.spool = new Spool(
+                settings.spool(), settings.chunkBytesMax(), wiring.factory().budget());
     }
 
     /** Sends a file or a directory under its own name. */

@@ -7,6 +7,9 @@ import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StreamedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.NoSpaceException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -15,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.stream.ActorAttributes;
@@ -44,6 +48,7 @@ final class Spool {
     private final SpoolSettings settings;
     private final long bytesMax;
     private final int chunkBytes;
+    private final DiskBudget budget;
 
     /** Starts transfers; called on the stream's thread. */
     interface Sender {
@@ -55,7 +60,8 @@ final class Spool {
     }
 
     /** @param chunkBytesMax largest chunk that this node sends */
-    Spool(SpoolSettings settings, int chunkBytesMax) {
+    Spool(SpoolSettings settings, int chunkBytesMax, DiskBudget budget) {
+        this.budget = budget;
         this.settings = settings;
         this.bytesMax = Math.min(settings.bytesMax(), TRANSFER_BYTES_MAX);
         this.chunkBytes = TransferHeader.chunkBytesFor(bytesMax, Math.min(CHUNK_BYTES, chunkBytesMax));
@@ -145,6 +151,7 @@ final class Spool {
         private final String name;
         private final StreamedFile file;
         private final Sender sender;
+        private final Claim room;
         /** Ends the stream when its transfer has ended. */
         private final SharedKillSwitch ending;
 
@@ -157,9 +164,15 @@ final class Spool {
             this.file = file;
             this.sender = sender;
             this.ending = KillSwitches.shared(name);
+            this.room = budget.claim(
+                    settings.directory()
+                            .orElseGet(() -> Path.of(System.getProperty("java.io.tmpdir")))
+                            .resolve(UUID.randomUUID().toString()),
+                    "the spool of " + name);
         }
 
         Upload write(ByteString bytes) throws IOException {
+            room.write(bytes.size());
             for (ByteBuffer part : bytes.getByteBuffers()) {
                 file.append(part);
             }
@@ -186,6 +199,7 @@ final class Spool {
         }
 
         OutgoingTransfer end() {
+            room.close();
             OutgoingTransfer begun = transfer;
             if (begun == null) {
                 return sender.begin(file.whole());
@@ -203,6 +217,7 @@ final class Spool {
 
         /** Returns a stage that fails with the exception for the sender. */
         CompletionStage<OutgoingTransfer> fail(Throwable failure) {
+            room.close();
             OutgoingTransfer begun = transfer;
             String reason = reason(failure);
             if (begun == null) {
@@ -233,7 +248,8 @@ final class Spool {
     private String reason(Throwable failure) {
         Throwable root = ClassUtil.getRootCause(failure);
         if (!(root instanceof StreamLimitReachedException)) {
-            return "the input failed: " + (root instanceof OverlayException ? root.getMessage() : root);
+            return "the input failed: "
+                    + (root instanceof OverlayException || root instanceof NoSpaceException ? root.getMessage() : root);
         }
         return bytesMax == settings.bytesMax()
                 ? "the input exceeds " + bytesMax + " bytes (banyan.bulk.spool.limit)"

@@ -14,6 +14,7 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.link.LinkService;
 import dev.banyan.overlay.link.pacing.Pacer;
+import dev.banyan.overlay.storage.DiskBudget;
 import io.netty.channel.EventLoop;
 import java.time.InstantSource;
 import java.util.List;
@@ -39,6 +40,7 @@ public final class TransferFactory {
     private final Pacer sourceLimit;
     private final Pacer crossSiteLimit;
     private final PartialCopyCleaner cleaner;
+    private final DiskBudget budget;
     private final LongSupplier nanoClock;
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
@@ -53,7 +55,9 @@ public final class TransferFactory {
             BulkSettings settings,
             Pacer sourceLimit,
             Pacer crossSiteLimit,
-            LongSupplier nanoClock) {
+            LongSupplier nanoClock,
+            DiskBudget budget) {
+        this.budget = budget;
         this.links = links;
         this.disk = disk;
         this.hot = new HotBudget(settings.hotBytes());
@@ -86,6 +90,7 @@ public final class TransferFactory {
                 BufferPools.FILES,
                 FileOpener.SYSTEM,
                 cleaner,
+                budget,
                 directories,
                 listener));
         Running entry = new Running(runner, closed);
@@ -97,6 +102,10 @@ public final class TransferFactory {
     /** The current {@code banyan.bulk.source-limit}; 0 for no limit. */
     public long sourceLimitBitsPerSecond() {
         return sourceLimit.rate();
+    }
+
+    DiskBudget budget() {
+        return budget;
     }
 
     Pacer crossSiteLimit() {

@@ -33,6 +33,7 @@ import dev.banyan.overlay.link.emulation.EmulatedNetwork;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.handshake.Identity;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.tree.config.Section;
 import dev.banyan.tree.protocol.LinkRole;
 import dev.banyan.tree.protocol.NodeId;
@@ -293,6 +294,7 @@ final class TransferNode implements TransferListener {
                 allocator,
                 opener,
                 cleaner,
+                DiskBudget.plain(),
                 DirectoryStore.NONE,
                 this);
     }

@@ -67,7 +67,7 @@ class DamagedMetadataTest {
     }
 
     private void sweepAfterTheGracePeriod() throws IOException {
-        versions.sweep(Instant.now().plus(History.GRACE).plusSeconds(60), Pins.NONE);
+        versions.sweep(Instant.now().plus(History.GRACE).plusSeconds(60), Pins.NONE, List.of());
     }
 
     @Test
@@ -113,7 +113,7 @@ class DamagedMetadataTest {
         Files.setLastModifiedTime(Files.write(about(), new byte[100]), FileTime.fromMillis(0));
         release(3);
 
-        versions.sweep(Instant.now(), Pins.NONE);
+        versions.sweep(Instant.now(), Pins.NONE, List.of());
         assertThat(current.files()).exists();
         sweepAfterTheGracePeriod();
 
@@ -195,8 +195,8 @@ class DamagedMetadataTest {
         release(3);
         Files.write(versions.layout().deploymentFile(), new byte[100]);
 
-        assertThatThrownBy(() ->
-                        versions.sweep(Instant.now().plus(History.GRACE.multipliedBy(2)), DeploymentFile::pinnedIds))
+        assertThatThrownBy(() -> versions.sweep(
+                        Instant.now().plus(History.GRACE.multipliedBy(2)), DeploymentFile::pinnedIds, List.of()))
                 .hasMessageContaining("banyan-deployment");
         assertThat(versions.all()).hasSize(3);
     }

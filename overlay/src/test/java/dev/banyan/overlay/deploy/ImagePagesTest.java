@@ -8,6 +8,7 @@ import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.records.core.RecordId;
+import dev.banyan.overlay.release.store.StoredImages;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -77,7 +78,7 @@ class ImagePagesTest {
                 10);
         assertThat(ImagePage.decode("ci", stored)).isEqualTo(new ImagePage(List.of(image), List.of(5L)));
         assertThat(image.id()).isEqualTo(0x7e250621bbd002a4L);
-        assertThat(ImageVersions.name("main", "team/shop")).isEqualTo("banyan-image-team_shop-19a8508874d296db");
+        assertThat(StoredImages.name("main", "team/shop")).isEqualTo("banyan-image-team_shop-19a8508874d296db");
     }
 
     @Test

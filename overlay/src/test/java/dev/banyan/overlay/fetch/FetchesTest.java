@@ -22,6 +22,7 @@ import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.fetch.cache.CacheSpace;
 import dev.banyan.overlay.fetch.core.Fallback;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.transfers.FakeGroup;
 import dev.banyan.overlay.transfers.PatchHandler;
 import dev.banyan.tree.protocol.NodeId;
@@ -73,7 +74,8 @@ class FetchesTest {
                         Duration.ZERO,
                         OriginSettings.defaults().http(),
                         OriginSettings.defaults().tls()),
-                "a");
+                "a",
+                DiskBudget.plain());
         fetches = new Fetches(group.wiring(null), (send, content, limit) -> {}, resources, PatchHandler.Offers.NONE);
     }
 
@@ -152,7 +154,7 @@ class FetchesTest {
 
         await().until(() -> {
             group.runTasks();
-            return space.reserve("all", 1 << 20, path -> false, key -> {}).isEmpty();
+            return space.reserve("all", "all", 1 << 20).isEmpty();
         });
     }
 

@@ -3,6 +3,7 @@ package dev.banyan.overlay.patch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.storage.DiskBudget;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +22,7 @@ class SentVersionsTest {
     private int sends;
 
     private SentVersions store(long bytesMax) {
-        return new SentVersions(directory.resolve("sent"), bytesMax, Runnable::run);
+        return new SentVersions(directory.resolve("sent"), bytesMax, Runnable::run, DiskBudget.plain());
     }
 
     private void send(SentVersions store, String name, String text) throws IOException {

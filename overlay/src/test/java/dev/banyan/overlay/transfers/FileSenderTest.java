@@ -13,6 +13,7 @@ import dev.banyan.overlay.bulk.disk.DiskPoolSettings;
 import dev.banyan.overlay.release.ReleaseStamps;
 import dev.banyan.overlay.release.receive.StoredClock;
 import dev.banyan.overlay.state.QueryService;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.tree.config.Section;
 import java.nio.channels.ClosedChannelException;
 import java.nio.file.Files;
@@ -33,8 +34,8 @@ class FileSenderTest {
         DiskPool disk = new DiskPool(new DiskPoolSettings(1, false, 1), "a");
         Section bulk = Section.at(ConfigFactory.load(), "banyan").section("bulk");
         FakeGroup group = new FakeGroup();
-        TransferWiring wiring =
-                group.wiring(new TransferFactory(null, disk, BulkSettings.from(bulk), null, null, System::nanoTime));
+        TransferWiring wiring = group.wiring(new TransferFactory(
+                null, disk, BulkSettings.from(bulk), null, null, System::nanoTime, DiskBudget.plain()));
         List<GroupTransfers.Sending> submitted = new ArrayList<>();
         ReleaseStamps stamps = new ReleaseStamps(
                 new QueryService(1000, null),

@@ -26,6 +26,8 @@ class DurableWritesTest {
                         // Cached content is verified when it is read.
                         "ContentCache",
                         "CacheMigration",
+                        // Within a tree that is synced before its commit.
+                        "IncomingDirectory",
                         // The output of a command.
                         "ContentTarget");
     }

@@ -35,6 +35,9 @@ class PackageDirectionTest {
     /** Every package may use it, except the pure cores. */
     private static final String LAZY = "overlay.lazy";
 
+    /** Every package may use it, except the pure cores. */
+    private static final String STORAGE = "overlay.storage";
+
     private static final List<String> FEATURES = List.of(
             "overlay.deploy..",
             "overlay.transfers..",
@@ -118,6 +121,7 @@ class PackageDirectionTest {
                 Part.of(DIGEST),
                 Part.of(DURABLE),
                 Part.of(LAZY),
+                Part.of(STORAGE, "tree.config"),
                 Part.of(WARNING),
                 Part.of("overlay.text"),
                 Part.of("overlay.spring"),
@@ -745,6 +749,7 @@ class PackageDirectionTest {
                         "server.cli.client",
                         "server.cli.options",
                         "server.admin.json",
+                        "server.admin.request",
                         "overlay",
                         "tree.config",
                         "server.cli.transfer",
@@ -847,6 +852,7 @@ class PackageDirectionTest {
                         .or(residesIn(DIGEST))
                         .or(residesIn(DURABLE))
                         .or(residesIn(LAZY))
+                        .or(residesIn(STORAGE))
                         .or(residesIn(WARNING))
                         .or(residesIn(part.name()))
                         .or(residesInAny(part.knows())))

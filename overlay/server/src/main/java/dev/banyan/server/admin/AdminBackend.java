@@ -134,4 +134,7 @@ public interface AdminBackend {
 
     /** The pushed images of the node's group. */
     ImageBackend images();
+
+    /** The disk space of the node and its group. */
+    StorageBackend storage();
 }

@@ -6,6 +6,7 @@ import java.io.File;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
 /**
@@ -54,7 +55,7 @@ public final class AdminFiles {
             AtomicFile.at(target)
                     .withPermissions(OWNER_ONLY)
                     .withSetup(AdminFiles::restrictWithoutPosix)
-                    .write(line + "\n");
+                    .writeEvenIfFull((line + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new OverlayException(
                     "cannot write " + target + ": " + e

@@ -16,6 +16,7 @@ import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.StorageBackend;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.EdgeResetReport;
@@ -251,5 +252,10 @@ final class NodeAdmin implements AdminBackend {
     @Override
     public ImageBackend images() {
         return images;
+    }
+
+    @Override
+    public StorageBackend storage() {
+        return new NodeDisks(node, group);
     }
 }

@@ -85,6 +85,7 @@ public final class StandaloneNode implements AutoCloseable {
         NodeImages images = new NodeImages(
                 group.deploymentService().startImages(server.mirror().port() > 0),
                 node.settings().stateDirectory().orElseThrow(),
+                node.storage().budget(),
                 group.unreachable()::names);
         this.backend = new NodeAdmin(node, group, images, () -> {
             ReloadReport report = reloader.reload();

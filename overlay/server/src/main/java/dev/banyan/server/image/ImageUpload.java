@@ -2,9 +2,10 @@ package dev.banyan.server.image;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.bulk.disk.FileOpener;
-import dev.banyan.overlay.bulk.disk.FreeSpace;
 import dev.banyan.overlay.bulk.disk.PrivateFile;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,16 +24,16 @@ final class ImageUpload implements ImageBackend.Upload {
     private static final Logger LOG = LoggerFactory.getLogger(ImageUpload.class);
     private static final int MESSAGE_CHARS_MAX = 1000;
 
-    /** Left free, so that the node can still write its records and certificates. */
-    private static final long RESERVE_BYTES = 64 << 20;
-
     private final Path directory;
     private final ImageRequest request;
+    private final DiskBudget budget;
+    private @Nullable Claim room;
     private final Function<ImageArchive, PushReport> push;
     private boolean isClosed;
 
     /** @param push blocks until it no longer needs the layouts */
-    ImageUpload(Path directory, ImageRequest request, Function<ImageArchive, PushReport> push) {
+    ImageUpload(Path directory, ImageRequest request, DiskBudget budget, Function<ImageArchive, PushReport> push) {
+        this.budget = budget;
         this.directory = directory;
         this.request = request;
         this.push = push;
@@ -49,17 +51,18 @@ final class ImageUpload implements ImageBackend.Upload {
         return archive;
     }
 
-    private long roomBytes() {
-        return Math.max(0, FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) - RESERVE_BYTES);
+    private Claim room() {
+        if (room == null) {
+            room = budget.claim(directory, "the upload");
+        }
+        return room;
     }
 
     @Override
     public synchronized void append(byte[] part) {
         try {
             Path archive = archive();
-            if (part.length > roomBytes()) {
-                throw new IOException("the disk is nearly full");
-            }
+            room().write(part.length);
             Files.write(archive, part, StandardOpenOption.APPEND);
         } catch (IOException e) {
             throw new OverlayException("the node cannot store the archive in " + directory + ": " + e.getMessage(), e);
@@ -70,9 +73,12 @@ final class ImageUpload implements ImageBackend.Upload {
     public synchronized PushReport finish() {
         try {
             ArchiveFiles files;
+            long archiveBytes = Files.size(archive());
+            room().require(archiveBytes);
             try (InputStream in = Files.newInputStream(archive(), StandardOpenOption.DELETE_ON_CLOSE)) {
-                files = ArchiveFiles.read(in, directory, roomBytes());
+                files = ArchiveFiles.read(in, directory, archiveBytes + Math.max(0, budget.spareBytes(directory)));
             }
+            room().close();
             return push.apply(ImageArchive.of(files, directory, request.image(), request.tags()));
         } catch (IOException e) {
             // It may quote the archive.
@@ -86,6 +92,7 @@ final class ImageUpload implements ImageBackend.Upload {
     @Override
     public synchronized void close() {
         isClosed = true;
+        budget.release(directory);
         delete(directory);
     }
 

@@ -5,6 +5,7 @@ import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.ImageState;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.text.UnreachableNote;
 import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.OptionalSavings;
@@ -29,13 +30,16 @@ public final class NodeImages implements ImageBackend {
     private final ImageCommands commands;
     private final Supplier<List<String>> unreachable;
     private final Path uploads;
+    private final DiskBudget budget;
 
     /**
      * Deletes the uploads that an earlier run has left in the state directory.
      *
      * @param unreachable the names of the members that have failed and not returned
      */
-    public NodeImages(ImageCommands commands, Path stateDirectory, Supplier<List<String>> unreachable) {
+    public NodeImages(
+            ImageCommands commands, Path stateDirectory, DiskBudget budget, Supplier<List<String>> unreachable) {
+        this.budget = budget;
         this.unreachable = unreachable;
         this.commands = commands;
         this.uploads = stateDirectory.resolve("image-uploads");
@@ -46,7 +50,7 @@ public final class NodeImages implements ImageBackend {
     public Upload upload(ImageRequest request) {
         ImageCommands.Options options =
                 new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
-        return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, archive -> {
+        return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, budget, archive -> {
             ImageCommands.Result result =
                     commands.push(archive.sources(), options).join();
             List<String> notes = new ArrayList<>(archive.notes());

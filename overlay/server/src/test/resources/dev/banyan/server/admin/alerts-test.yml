@@ -15,6 +15,7 @@ tests:
       - { series: 'banyan_certificate_end_timestamp_seconds{job="banyan", instance="a", of="node"}', values: '9000000x60' }
       - { series: 'banyan_disk_free_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '50x60' }
       - { series: 'banyan_disk_size_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '100x60' }
+      - { series: 'banyan_disk_reserve_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '5x60' }
       - { series: 'banyan_link_protocol_errors_total{job="banyan", instance="a"}', values: '7x60' }
       - { series: 'jvm_gc_collection_seconds_sum{job="banyan", instance="a", gc="Copy"}', values: '0+1x60' }
       - { series: 'banyan_pause_seconds_total{job="banyan", instance="a"}', values: '0+1x60' }
@@ -47,6 +48,7 @@ tests:
       - { series: 'banyan_certificate_end_timestamp_seconds{job="banyan", instance="a", of="node"}', values: '90000x60' }
       - { series: 'banyan_disk_free_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '4x60' }
       - { series: 'banyan_disk_size_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '100x60' }
+      - { series: 'banyan_disk_reserve_bytes{job="banyan", instance="a", directory="/srv", use="received"}', values: '5x60' }
       - { series: 'jvm_gc_collection_seconds_sum{job="banyan", instance="a", gc="Copy"}', values: '0+20x60' }
       - { series: 'banyan_cluster_joined{job="banyan", instance="a"}', values: '1x60' }
       - { series: 'banyan_pause_seconds_total{job="banyan", instance="a"}', values: '0+20x60' }
@@ -59,6 +61,7 @@ tests:
           - { labels: '{alertname="BanyanTransfersFail"}', value: 1 }
           - { labels: '{alertname="BanyanCertificateEnds"}', value: 1 }
           - { labels: '{alertname="BanyanDiskFull"}', value: 1 }
+          - { labels: '{alertname="BanyanDiskReserveBreached"}', value: 1 }
           - { labels: '{alertname="BanyanMemoryShort"}', value: 1 }
           - { labels: '{alertname="BanyanNodeStandsStill"}', value: 1 }
 

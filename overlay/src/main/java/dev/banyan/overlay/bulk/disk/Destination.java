@@ -3,22 +3,32 @@ package dev.banyan.overlay.bulk.disk;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.overlay.storage.ContentIndex;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.NoSpaceException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Where and how a recipient stores the content of one transfer: as a file, as a version of a directory, or not at all. {@link #of} selects
  * the implementation by the kind of the transfer and does not access the disk. All other methods block.
  */
 public abstract class Destination {
+    /** Comparing one costs two chunks. */
+    private static final int SAME_LENGTH_MAX = 256;
+
     final Path directory;
     final TransferHeader header;
     final FileOpener opener;
+    DiskBudget budget = DiskBudget.plain();
 
     private Destination(Path directory, TransferHeader header, FileOpener opener) {
         this.directory = directory;
@@ -77,9 +87,28 @@ public abstract class Destination {
      */
     public abstract Path requireTarget() throws StoreException;
 
-    /** Fails unless the file system has room for all of the content. */
+    /** Sets the budget that admits the content. Call before {@link #open}. */
+    public Destination within(DiskBudget node) {
+        budget = node;
+        return this;
+    }
+
+    /** Fails unless the file system has room for all of the content, if necessary after an eviction. Evicts nothing. */
     public void requireSpace() throws StoreException {
-        IncomingFile.checkSpace(directory, header.fileName(), header.bytesMin());
+        try {
+            budget.check(directory, header.fileName(), header.bytesMin());
+        } catch (NoSpaceException e) {
+            throw StoreException.of("prepare", directory, e);
+        }
+    }
+
+    Claim claim(CopyName name) {
+        return budget.claim(name.part(), header.fileName());
+    }
+
+    /** See {@link IncomingFile#sameLength}. */
+    List<Path> sameLength(Path target) {
+        return List.of();
     }
 
     /**
@@ -107,11 +136,6 @@ public abstract class Destination {
         return Optional.empty();
     }
 
-    /** Adds advice to a failure, if there is any. */
-    StoreException explain(StoreException failure) {
-        return failure;
-    }
-
     private static class SingleFile extends Destination {
         SingleFile(Path directory, TransferHeader header, FileOpener opener) {
             super(directory, header, opener);
@@ -123,6 +147,23 @@ public abstract class Destination {
         }
 
         @Override
+        List<Path> sameLength(Path target) {
+            if (header.bytesMin() < ContentIndex.FILE_BYTES_MIN
+                    || !header.supportsDelta()
+                    || header.kind().cacheKey().isPresent()) {
+                return List.of();
+            }
+            return budget
+                    .index()
+                    .withLength(Set.of(header.fileBytes()))
+                    .getOrDefault(header.fileBytes(), List.of())
+                    .stream()
+                    .filter(file -> !file.equals(target))
+                    .limit(SAME_LENGTH_MAX)
+                    .toList();
+        }
+
+        @Override
         public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
             if (keepsPartialCopies) {
                 requireTarget();
@@ -130,7 +171,7 @@ public abstract class Destination {
             }
             String token = Digests.token(header.id().toString());
             return IncomingFile.open(
-                    directory, header.fileName(), token, header.fileBytes(), header.bytesMin(), opener);
+                    directory, header.fileName(), token, header.fileBytes(), header.bytesMin(), opener, budget);
         }
     }
 
@@ -143,6 +184,12 @@ public abstract class Destination {
         @Override
         public IncomingFile open(boolean keepsPartialCopies) throws StoreException {
             return super.open(true);
+        }
+
+        /** Continues the claim that the cache has made. */
+        @Override
+        Claim claim(CopyName name) {
+            return budget.claim(directory.resolve(StoredName.of(header)), header.fileName());
         }
     }
 
@@ -175,6 +222,11 @@ public abstract class Destination {
         }
 
         @Override
+        Claim claim(CopyName name) {
+            return budget.claim(name.part(), store.describe(header));
+        }
+
+        @Override
         boolean hasPrevious(Path target) {
             return super.hasPrevious(store.nameOf(target, header));
         }
@@ -187,13 +239,6 @@ public abstract class Destination {
         @Override
         Optional<DirectoryCopy> unpack(Path target, CopyName name, FileChannel part, BitSet stored) throws IOException {
             return Optional.of(store.receive(target, header, name.tree(), part, stored));
-        }
-
-        @Override
-        StoreException explain(StoreException failure) {
-            return failure.kind() == Kind.DISK_FULL
-                    ? store.diskFull(directory.resolve(header.fileName()), header.fileBytes(), failure)
-                    : failure;
         }
     }
 

@@ -49,13 +49,13 @@ public interface DirectoryStore {
         return target;
     }
 
+    /** Names the content for users. */
+    default String describe(TransferHeader header) {
+        return header.fileName();
+    }
+
     /** Opens the current version as the stream in which it arrived; empty if there is none. */
     Optional<SourceContent> previous(Path target) throws IOException;
-
-    /** The failure to report when a directory does not fit; may add what takes the space. */
-    default StoreException diskFull(Path target, long neededBytes, StoreException failure) {
-        return failure;
-    }
 
     /**
      * Starts or resumes the reception of a directory.

@@ -3,7 +3,11 @@ package dev.banyan.overlay.bulk.disk;
 import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.NoSpaceException;
 import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -13,11 +17,11 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.BitSet;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
-import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,8 +61,20 @@ public final class IncomingFile implements ChunkFile {
 
     private volatile boolean hasPrevious;
 
-    private volatile UnaryOperator<StoreException> explain = UnaryOperator.identity();
-    private volatile boolean hasRoom;
+    private final Claim room;
+
+    /** A write from this offset on first claims {@link #missingBytes}, unless {@link #requireRoom} has been called. */
+    private volatile long roomUpTo = Long.MAX_VALUE;
+
+    private volatile long missingBytes;
+
+    private final AtomicBoolean hasRoomForEntries = new AtomicBoolean();
+
+    /** A stored file with the same beginning, under any name. */
+    private volatile Optional<Path> twin = Optional.empty();
+
+    private volatile List<Path> sameLength = List.of();
+
     private volatile boolean renamed;
     /** The file once it has its name: from then on it must not be given to others if somebody has changed it. */
     private volatile @Nullable SourceFile received;
@@ -72,8 +88,10 @@ public final class IncomingFile implements ChunkFile {
             Optional<PartialCopy> earlier,
             Optional<ExistingFile> existing,
             @Nullable DirectoryCopy tree,
-            FileOpener opener)
+            FileOpener opener,
+            Claim room)
             throws IOException {
+        this.room = room;
         this.target = target;
         this.temporary = temporary;
         this.sizeBytes = sizeBytes;
@@ -87,8 +105,6 @@ public final class IncomingFile implements ChunkFile {
         this.existing = existing;
         this.replaces = Files.exists(target, LinkOption.NOFOLLOW_LINKS);
         this.hasPrevious = replaces;
-        // What need not be written needs no room.
-        this.hasRoom = existing.isEmpty();
     }
 
     /**
@@ -102,7 +118,7 @@ public final class IncomingFile implements ChunkFile {
      */
     public static IncomingFile open(Path directory, String name, String transfer, long sizeBytes, FileOpener opener)
             throws StoreException {
-        return open(directory, name, transfer, sizeBytes, sizeBytes, opener);
+        return open(directory, name, transfer, sizeBytes, sizeBytes, opener, DiskBudget.plain());
     }
 
     /**
@@ -112,22 +128,30 @@ public final class IncomingFile implements ChunkFile {
      * @param roomBytes room that there must be for it now
      */
     public static IncomingFile open(
-            Path directory, String name, String transfer, long sizeBytes, long roomBytes, FileOpener opener)
+            Path directory,
+            String name,
+            String transfer,
+            long sizeBytes,
+            long roomBytes,
+            FileOpener opener,
+            DiskBudget budget)
             throws StoreException {
         if (sizeBytes < 0) {
             throw new IllegalArgumentException("the size of " + name + " must not be negative: " + sizeBytes);
         }
         Path target = checkedTarget(directory, name);
         Path temporary = SafeName.temporary(directory, name, transfer, SafeName.PART);
-        checkSpace(directory, name, roomBytes);
         LockedFile part = LockedFile.open(temporary, opener)
                 .orElseThrow(() -> inUse("another node is receiving this transfer into " + temporary));
+        Claim room = budget.claim(temporary, name);
         try {
             part.channel().truncate(0);
+            room.require(roomBytes);
             return new IncomingFile(
-                    target, temporary, sizeBytes, part, null, Optional.empty(), Optional.empty(), null, opener);
+                    target, temporary, sizeBytes, part, null, Optional.empty(), Optional.empty(), null, opener, room);
         } catch (IOException e) {
-            throw part.closing(StoreException.of("prepare", temporary, e));
+            room.close();
+            throw part.closing(deleting(temporary, StoreException.of("prepare", temporary, e)));
         }
     }
 
@@ -137,13 +161,21 @@ public final class IncomingFile implements ChunkFile {
      * @param sizeBytes the most that it may have
      * @param roomBytes room that there must be for it now
      */
-    public static IncomingFile unnamed(Path directory, long sizeBytes, long roomBytes, FileOpener opener)
+    public static IncomingFile unnamed(
+            Path directory, long sizeBytes, long roomBytes, FileOpener opener, DiskBudget budget)
             throws StoreException {
         IncomingFile file = open(
-                directory, "banyan-relay", Digests.token(UUID.randomUUID().toString()), sizeBytes, roomBytes, opener);
+                directory,
+                "banyan-relay",
+                Digests.token(UUID.randomUUID().toString()),
+                sizeBytes,
+                roomBytes,
+                opener,
+                budget);
         try {
             Files.delete(file.temporary);
         } catch (IOException e) {
+            file.room.close();
             throw file.part.closing(StoreException.of("prepare", file.temporary, e));
         }
         return file;
@@ -173,6 +205,7 @@ public final class IncomingFile implements ChunkFile {
         TransferHeader header = destination.header;
         FileOpener opener = destination.opener;
         ResumeAttempt attempt = new ResumeAttempt(null, Optional.empty());
+        Claim room = destination.claim(name);
         try {
             attempt = ResumeAttempt.of(
                     name.state(),
@@ -185,9 +218,13 @@ public final class IncomingFile implements ChunkFile {
             Path target = SafeName.resolve(directory, StoredName.of(header));
             Optional<ExistingFile> existing =
                     attempt.earlier().isPresent() ? Optional.empty() : destination.existing(target);
-            if (existing.isEmpty()) {
-                checkSpace(directory, header.fileName(), header.bytesMin() - attempt.claimedBytes(header));
-            }
+            DirectoryCopy tree = destination
+                    .unpack(
+                            target,
+                            name,
+                            part.channel(),
+                            attempt.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
+                    .orElse(null);
             IncomingFile store = new IncomingFile(
                     target,
                     name.part(),
@@ -196,34 +233,44 @@ public final class IncomingFile implements ChunkFile {
                     attempt.state(),
                     attempt.earlier(),
                     existing,
-                    destination
-                            .unpack(
-                                    target,
-                                    name,
-                                    part.channel(),
-                                    attempt.earlier().map(PartialCopy::claimed).orElseGet(BitSet::new))
-                            .orElse(null),
-                    opener);
-            // The size of piped input is only an upper bound.
-            store.hasRoom |= header.bytesMin() == 0;
-            store.explain = destination::explain;
+                    tree,
+                    opener,
+                    room);
+            // The size of piped input is only an upper bound, and a rollback must work on a full disk.
+            if (header.bytesMin() > 0 && header.kind().sendsChunks()) {
+                store.missingBytes = header.bytesMin() - attempt.claimedBytes(header);
+                if (existing.isPresent()) {
+                    store.roomUpTo = 0;
+                } else if (tree != null && tree.adoptsFiles()) {
+                    store.roomUpTo =
+                            TransferKind.Directory.of(header).directory().manifestBytes();
+                } else {
+                    room.require(store.missingBytes);
+                }
+            }
             store.hasPrevious = destination.hasPrevious(target);
+            store.sameLength = destination.sameLength(target);
             return store;
         } catch (IOException e) {
-            StoreException failure = destination.explain(StoreException.of("prepare", name.part(), e));
+            room.close();
+            StoreException failure = StoreException.of("prepare", name.part(), e);
             if (attempt.earlier().isPresent()) {
                 // Worth more than the room it takes: a later start goes on with it.
                 attempt.close();
                 throw part.closing(failure);
             }
             attempt.remove();
-            try {
-                Files.deleteIfExists(name.part());
-            } catch (IOException again) {
-                failure.addSuppressed(again);
-            }
-            throw part.closing(failure);
+            throw part.closing(deleting(name.part(), deleting(name.tree(), failure)));
         }
+    }
+
+    private static StoreException deleting(Path temporary, StoreException failure) {
+        try {
+            RecursiveDelete.delete(temporary);
+        } catch (IOException e) {
+            failure.addSuppressed(e);
+        }
+        return failure;
     }
 
     private static StoreException inUse(String how) {
@@ -260,6 +307,37 @@ public final class IncomingFile implements ChunkFile {
     /** Whether there may be a previous version to reuse. */
     public boolean hasPrevious() {
         return hasPrevious;
+    }
+
+    /** The node's other files that had the length of this one when it was opened. */
+    public List<Path> sameLength() {
+        return sameLength;
+    }
+
+    /** Makes a stored file the previous version, in place of the one at the target. */
+    public void reuse(Path stored) {
+        twin = Optional.of(stored);
+        hasPrevious = true;
+    }
+
+    /** See {@link #reuse}. */
+    public Optional<Path> reused() {
+        return twin;
+    }
+
+    /** The content as a directory; empty if it is a file. */
+    public Optional<DirectoryCopy> directory() {
+        return Optional.ofNullable(tree);
+    }
+
+    /** Claims room for the bytes that remain to be written, once it is known which are stored already. */
+    public void requireRoom(long bytes) throws StoreException {
+        try {
+            room.require(bytes);
+            roomUpTo = Long.MAX_VALUE;
+        } catch (NoSpaceException e) {
+            throw StoreException.of("prepare", temporary, e);
+        }
     }
 
     /** What is there from before; empty when there is nothing to go on with. */
@@ -308,15 +386,28 @@ public final class IncomingFile implements ChunkFile {
     /** Writes all readable bytes at {@code position} of the file; the indices of {@code bytes} stay as they are. */
     public void write(long position, ByteBuf bytes) throws StoreException {
         checkRange(position, bytes.readableBytes());
-        Path directory = target.getParent();
         try {
-            if (!hasRoom && directory != null) {
-                checkSpace(directory, String.valueOf(target.getFileName()), sizeBytes);
-                hasRoom = true;
+            if (position >= roomUpTo) {
+                requireRoom(missingBytes);
+            } else if (roomUpTo < Long.MAX_VALUE) {
+                room.grow(bytes.readableBytes());
             }
+            if (tree != null
+                    && roomUpTo == Long.MAX_VALUE
+                    && tree.entryBytes() > 0
+                    && !hasRoomForEntries.getAndSet(true)) {
+                room.grow(tree.entryBytes());
+            }
+            room.write(bytes.readableBytes());
             content.write(position, bytes);
         } catch (IOException e) {
-            throw explain.apply(StoreException.of("write", temporary, e));
+            StoreException failure = StoreException.of("write", temporary, e);
+            if (failure.kind() == Kind.DISK_FULL
+                    && !(e instanceof NoSpaceException)
+                    && !(e.getCause() instanceof NoSpaceException)) {
+                room.exhausted();
+            }
+            throw failure;
         }
     }
 
@@ -354,6 +445,7 @@ public final class IncomingFile implements ChunkFile {
 
     /** As {@link #finish(FileMetadata, Naming)}, if the file is admitted. */
     public void finish(FileMetadata metadata, CommitListener naming, CommitGuard admission) throws StoreException {
+        room.close();
         try {
             if (existing.isPresent() && existing.get().isWhole()) {
                 admission.commit(true, () -> {
@@ -381,7 +473,7 @@ public final class IncomingFile implements ChunkFile {
                 syncDirectory();
             });
         } catch (IOException e) {
-            throw explain.apply(StoreException.of("finish", target, e));
+            throw StoreException.of("finish", target, e);
         }
         // What was replaced takes room for as long as it is open.
         closeExisting();
@@ -428,6 +520,7 @@ public final class IncomingFile implements ChunkFile {
     }
 
     private void removeTemporary() throws StoreException {
+        room.close();
         try {
             if (channel.isOpen() && state != null && !renamed) {
                 state.remove();
@@ -463,6 +556,7 @@ public final class IncomingFile implements ChunkFile {
     /** Closes a finished file; without {@link #finish} the temporary file stays. Repeated calls do nothing. */
     @Override
     public void close() throws StoreException {
+        room.close();
         closeExisting();
         try {
             if (state != null) {
@@ -503,17 +597,6 @@ public final class IncomingFile implements ChunkFile {
         if (reason != null) {
             throw new StoreException(
                     Kind.DIRECTORY_UNUSABLE, "cannot receive into " + directory.toAbsolutePath() + ": " + reason);
-        }
-    }
-
-    /** Refuses a file for which there is too little room. */
-    static void checkSpace(Path directory, String name, long sizeBytes) throws StoreException {
-        OptionalLong free = FreeSpace.of(directory.toFile());
-        if (free.isPresent() && free.getAsLong() < sizeBytes) {
-            throw new StoreException(
-                    Kind.DISK_FULL,
-                    "disk full: " + name + " needs " + sizeBytes + " bytes, but " + directory.toAbsolutePath() + " has "
-                            + free.getAsLong() + " available; free some space or choose another receive directory");
         }
     }
 }

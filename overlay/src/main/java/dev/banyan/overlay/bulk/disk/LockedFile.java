@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * <p>The lock of the system keeps other processes off. A process loses it as soon as it closes any channel of the file (POSIX), so what
  * this JVM has open is known by name too and is not opened twice. Any thread.
  */
-final class LockedFile implements Closeable {
+public final class LockedFile implements Closeable {
     private static final Set<Path> NAMES_IN_USE = ConcurrentHashMap.newKeySet();
 
     private final Path name;
@@ -36,7 +36,7 @@ final class LockedFile implements Closeable {
      * @return empty if somebody else writes it
      * @throws StoreException with the reason why it cannot be opened or locked
      */
-    static Optional<LockedFile> open(Path path, FileOpener opener) throws StoreException {
+    public static Optional<LockedFile> open(Path path, FileOpener opener) throws StoreException {
         Path name = realName(path);
         if (!NAMES_IN_USE.add(name)) {
             return Optional.empty();
@@ -61,6 +61,15 @@ final class LockedFile implements Closeable {
         }
     }
 
+    /** Whether this JVM has the file open. */
+    static boolean isOpen(Path path) {
+        try {
+            return NAMES_IN_USE.contains(realName(path));
+        } catch (StoreException e) {
+            return true;
+        }
+    }
+
     /** Directories may be reached by several paths. */
     private static Path realName(Path path) throws StoreException {
         try {
@@ -80,7 +89,7 @@ final class LockedFile implements Closeable {
         }
     }
 
-    FileChannel channel() {
+    public FileChannel channel() {
         return channel;
     }
 

@@ -1,6 +1,8 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.storage.StoredItem;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -10,7 +12,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -105,6 +109,30 @@ public final class PartialCopyCleaner {
         }
     }
 
+    /** The partial copies in a receive directory. Those that no transfer has open can be evicted. */
+    public static List<StoredItem> items(List<Path> entries) {
+        List<StoredItem> items = new ArrayList<>();
+        Set<String> stems = new TreeSet<>();
+        for (Path entry : entries) {
+            if (isOurs(entry) && stems.add(stem(entry))) {
+                String stem = stem(entry);
+                Path part = entry.resolveSibling(stem + SafeName.PART);
+                Path state = part.resolveSibling(stem + SafeName.STATE);
+                Instant written = Instant.ofEpochMilli(
+                        Math.max(part.toFile().lastModified(), state.toFile().lastModified()));
+                items.add(new StoredItem(
+                        StorageKind.PARTIAL,
+                        stem.substring(1, stem.lastIndexOf('.')),
+                        List.of(part, state, part.resolveSibling(stem + SafeName.TREE)),
+                        written,
+                        LockedFile.isOpen(part)
+                                ? Optional.empty()
+                                : Optional.of(() -> removeUnlocked(part, state, written))));
+            }
+        }
+        return items;
+    }
+
     private static boolean isOurs(Path file) {
         return OURS.matcher(String.valueOf(file.getFileName())).matches()
                 && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS);
@@ -150,16 +178,17 @@ public final class PartialCopyCleaner {
     }
 
     /** Removed under the lock, so that nobody takes it up meanwhile. */
-    private static void removeUnlocked(Path part, Path state, Instant lastWrite) throws IOException {
+    private static boolean removeUnlocked(Path part, Path state, Instant lastWrite) throws IOException {
         Optional<LockedFile> locked = LockedFile.open(part, FileOpener.SYSTEM);
         if (locked.isEmpty()) {
             LOG.debug("{} is in use", part);
-            return;
+            return false;
         }
         try {
             removeLogged(state, lastWrite);
             RecursiveDelete.delete(part.resolveSibling(stem(part) + SafeName.TREE));
             removeLogged(part, lastWrite);
+            return true;
         } finally {
             locked.get().close();
         }

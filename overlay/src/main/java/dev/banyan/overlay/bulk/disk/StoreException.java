@@ -1,6 +1,7 @@
 package dev.banyan.overlay.bulk.disk;
 
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
+import dev.banyan.overlay.storage.NoSpaceException;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -52,12 +53,15 @@ public final class StoreException extends IOException {
         if (fault instanceof StoreException known) {
             return known;
         }
+        if (fault instanceof NoSpaceException) {
+            return new StoreException(Kind.DISK_FULL, String.valueOf(fault.getMessage()), fault);
+        }
         String text = UntrustedText.abbreviate(String.valueOf(fault.getMessage()), FAULT_CHARS_MAX);
         if (FullDiskText.isIn(text)) {
             return new StoreException(
                     Kind.DISK_FULL,
                     "disk full: cannot " + action + " " + path + " (" + text
-                            + "); free some space or choose another receive directory",
+                            + "); free some space or inodes, or choose another receive directory",
                     fault);
         }
         return new StoreException(

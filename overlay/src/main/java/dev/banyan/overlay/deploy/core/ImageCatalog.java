@@ -1,11 +1,8 @@
 package dev.banyan.overlay.deploy.core;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -147,47 +144,5 @@ public final class ImageCatalog {
         return of(repository).stream()
                 .filter(image -> named.contains(image) || tagged.stream().anyMatch(one -> one.replaces(image)))
                 .toList();
-    }
-
-    /** The images of a repository as completed deployments, by version: the form in which they authorise a holder to supply them. */
-    public SortedMap<String, Ledger> ledgers(String repository) {
-        Strategy atOnce = new Strategy(
-                0,
-                0,
-                false,
-                Duration.ZERO,
-                false,
-                false,
-                new Strategy.Gate(Duration.ZERO, Duration.ZERO, 0, false, 0),
-                0,
-                Duration.ZERO);
-        SortedMap<String, Ledger> ledgers = new TreeMap<>();
-        for (PushedImage image : of(repository)) {
-            PushedImage.Push push = image.push();
-            Intent intent = new Intent(
-                    1,
-                    HexFormat.of().toHexDigits(push.id()),
-                    Intent.Kind.DEPLOY,
-                    push.author(),
-                    push.millis(),
-                    "",
-                    push.selector(),
-                    image.content(),
-                    Optional.empty(),
-                    push.selector(),
-                    atOnce,
-                    Optional.empty());
-            Progress complete = new Progress(
-                    new Progress.Turn(1, push.author(), 0),
-                    Progress.Phase.COMPLETE,
-                    0,
-                    false,
-                    Waves.none(0),
-                    Targets.NONE,
-                    List.of(),
-                    Migration.UNSUPPORTED);
-            ledgers.putIfAbsent(image.content().version(), Ledger.EMPTY.with(new Generation(intent, complete)));
-        }
-        return ledgers;
     }
 }

@@ -99,6 +99,11 @@ public record Report(State state, String token, String version, String detail, L
         return new Report(state, token, version, detail, output, next);
     }
 
+    /** Adds a warning to the report of a member that runs its version. */
+    public Report noting(String note) {
+        return state == State.CURRENT && detail.isEmpty() ? as(state, note, output) : this;
+    }
+
     Report as(State other, String cause, List<String> lines) {
         return new Report(other, token, version, cause, lines, flags);
     }

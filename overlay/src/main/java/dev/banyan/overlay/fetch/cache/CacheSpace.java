@@ -1,28 +1,35 @@
 package dev.banyan.overlay.fetch.cache;
 
 import dev.banyan.overlay.bulk.coordinator.Bundle;
-import dev.banyan.overlay.bulk.disk.FreeSpace;
+import dev.banyan.overlay.bulk.disk.Digests;
 import dev.banyan.overlay.fetch.cache.ContentCache.StoredFile;
 import dev.banyan.overlay.fetch.origin.core.CacheKeys;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.overlay.storage.ContentIndex;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.NoSpaceException;
+import dev.banyan.overlay.storage.StorageArea;
+import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.storage.StoredItem;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
-/** Keeps the cache within its size limit and the free space of its disk, by evicting the least recently used content. Any thread. */
-public final class CacheSpace {
+/**
+ * Keeps the cache within its size limit by evicting the least recently used content, and claims its disk space from the node's budget. Any thread.
+ */
+public final class CacheSpace implements StorageArea {
     /** Free space for the resume file, the digests and the label, beside a share of the content's length. */
     private static final long METADATA_BYTES = 64 * 1024;
 
@@ -36,10 +43,21 @@ public final class CacheSpace {
     /** Small content is admitted without listing the directory, whose cost grows with the number of entries. */
     private static final long SMALL_BYTES = Bundle.BYTES_MAX;
 
-    /** How long the room that a listing found is relied on. Other programs also use the disk. */
+    /** How long the room that a listing found is relied on. Commands and other nodes may change the directory. */
     private static final Duration LISTING_VALID = Duration.ofSeconds(5);
 
+    /** A group's downloads. Neither method blocks. */
+    public interface User {
+        /** Whether a file is being written or read. */
+        boolean isInUse(Path file);
+
+        /** The entry with this key has been evicted. */
+        void evicted(String key);
+    }
+
     private final ContentCache store;
+    private final DiskBudget budget;
+    private final Set<User> users = ConcurrentHashMap.newKeySet();
     private final long bytesMax;
     /** Lengths of incoming content, by entry name. */
     private final Map<String, Long> reservations = new ConcurrentHashMap<>();
@@ -49,9 +67,20 @@ public final class CacheSpace {
 
     private long listedNanos;
 
-    CacheSpace(ContentCache store, long bytesMax) {
+    CacheSpace(ContentCache store, long bytesMax, DiskBudget budget) {
+        this.budget = budget;
         this.store = store;
         this.bytesMax = bytesMax;
+    }
+
+    /** Consults a group about evictions, until {@link #remove}. */
+    public void add(User user) {
+        users.add(user);
+    }
+
+    /** See {@link #add}. */
+    public void remove(User user) {
+        users.remove(user);
     }
 
     /** Returns the size limit of all content. */
@@ -67,11 +96,10 @@ public final class CacheSpace {
     /**
      * Reserves room for content until {@link #release}. Nothing is evicted if that would not be enough. Blocking.
      *
-     * @param isBusy whether a file is being written or read
-     * @param evicted told the key of each evicted entry that has a label
+     * @param name describes the content in a refusal
      * @return why the content does not fit; empty if it does
      */
-    public Optional<String> reserve(String key, long bytes, Predicate<Path> isBusy, Consumer<String> evicted) {
+    public Optional<String> reserve(String key, String name, long bytes) {
         try {
             store.prepare();
         } catch (IOException e) {
@@ -82,62 +110,87 @@ public final class CacheSpace {
             return Optional.of(
                     "the cache directory " + store.directory() + " is not writable (banyan.origin.directory)");
         }
-        synchronized (this) {
-            if (bytes <= SMALL_BYTES
-                    && bytes + METADATA_BYTES <= spareBytes
-                    && System.nanoTime() - listedNanos < LISTING_VALID.toNanos()) {
-                spareBytes -= bytes + METADATA_BYTES;
-                reservations.put(ContentCache.nameOf(store.path(key)), bytes);
-                return Optional.empty();
-            }
-            return reserve(key, bytes, FreeSpace.of(store.directory().toFile()), isBusy, evicted);
-        }
-    }
-
-    /** As the other, with this many bytes free on the disk. */
-    Optional<String> reserve(
-            String key, long bytes, OptionalLong freeBytes, Predicate<Path> isBusy, Consumer<String> evicted) {
         if (!accepts(bytes)) {
             return Optional.of(
                     "its " + bytes + " bytes exceed the cache limit of " + bytesMax + " bytes (banyan.origin.limit)");
         }
+        Optional<String> refusal =
+                reserveWithinLimit(ContentCache.nameOf(store.path(key)), bytes).or(() -> claim(key, name, bytes));
+        refusal.ifPresent(reason -> release(key));
+        return refusal;
+    }
+
+    /** Evicts until content that needs no disk space is within the size limit, and returns whether it is. Reserves nothing. */
+    synchronized boolean makeRoom(String key, long bytes) {
         String name = ContentCache.nameOf(store.path(key));
+        return accepts(bytes)
+                && !reservations.containsKey(name)
+                && reserveWithinLimit(name, bytes).isEmpty()
+                && reservations.remove(name) != null;
+    }
+
+    private synchronized Optional<String> reserveWithinLimit(String name, long bytes) {
+        if (bytes <= SMALL_BYTES
+                && bytes + METADATA_BYTES <= spareBytes
+                && System.nanoTime() - listedNanos < LISTING_VALID.toNanos()) {
+            spareBytes -= bytes + METADATA_BYTES;
+            reservations.put(name, bytes);
+            return Optional.empty();
+        }
         // Content that is released while the directory is read counts with its whole length.
         Map<String, Long> reserved = new HashMap<>(reservations);
         reserved.put(name, bytes);
-        List<StoredFile> files = contentFiles(reserved);
-        long reservedBytes =
-                reserved.values().stream().mapToLong(Long::longValue).sum();
-        long writtenBytes = sum(files, file -> reserved.containsKey(ContentCache.nameOf(file.path())));
-        long overLimit = sum(files, file -> true) - writtenBytes + reservedBytes - bytesMax;
-        long neededOnDisk = reservedBytes - writtenBytes + bytes / METADATA_SHARE + METADATA_BYTES;
-        neededOnDisk += CacheKeys.isSegment(key) ? SPARE_SEGMENTS * bytes : 0;
-        long overDisk = freeBytes.isPresent() ? neededOnDisk - freeBytes.getAsLong() : 0;
-
+        List<StoredFile> others = contentFiles(reserved).stream()
+                .filter(file -> !reserved.containsKey(ContentCache.nameOf(file.path())))
+                .toList();
+        long excess = others.stream().mapToLong(StoredFile::bytes).sum()
+                + reserved.values().stream().mapToLong(Long::longValue).sum()
+                - bytesMax;
         List<StoredFile> victims = new ArrayList<>();
         long freed = 0;
-        for (StoredFile file : files) {
-            boolean isReserved = reserved.containsKey(ContentCache.nameOf(file.path()));
-            if (freed < Math.max(overLimit, overDisk) && !isReserved && !isBusy.test(file.path())) {
+        for (StoredFile file : others) {
+            if (freed < excess && !isBusy(file.path())) {
                 victims.add(file);
                 freed += file.bytes();
             }
         }
-        if (freed >= Math.max(overLimit, overDisk)) {
-            freed = evict(victims, evicted);
+        if (freed >= excess) {
+            freed = victims.stream()
+                    .filter(file -> evict(file.path()))
+                    .mapToLong(StoredFile::bytes)
+                    .sum();
         }
-        spareBytes = freed - Math.max(overLimit, overDisk);
+        spareBytes = freed - excess;
         listedNanos = System.nanoTime();
-        if (freed < overLimit) {
+        if (freed < excess) {
             return Optional.of("the cache has no room for " + bytes
                     + " bytes in addition to the content in use; raise banyan.origin.limit");
         }
-        if (freed < overDisk) {
-            return Optional.of("the disk of " + store.directory() + " has no room for " + bytes
-                    + " bytes; free some space, or move banyan.origin.directory");
-        }
         reservations.put(name, bytes);
         return Optional.empty();
+    }
+
+    /** The transfer that writes the content continues this claim. */
+    private Optional<String> claim(String key, String name, long bytes) {
+        Path path = store.path(key);
+        long writtenBytes = bytes <= SMALL_BYTES
+                ? 0
+                : store.files().stream()
+                        .filter(file -> ContentCache.nameOf(file).equals(ContentCache.nameOf(path)))
+                        .mapToLong(file -> file.toFile().length())
+                        .max()
+                        .orElse(0);
+        long neededBytes = Math.max(0, bytes - writtenBytes) + bytes / METADATA_SHARE + METADATA_BYTES;
+        try {
+            Claim claim = budget.claim(path, name);
+            if (CacheKeys.isSegment(key)) {
+                claim.require(neededBytes + SPARE_SEGMENTS * bytes);
+            }
+            claim.require(neededBytes);
+            return Optional.empty();
+        } catch (NoSpaceException e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
     /** The files that hold content. Removes the metadata that failed downloads have left. */
@@ -159,24 +212,55 @@ public final class CacheSpace {
         return content;
     }
 
-    private static long sum(List<StoredFile> files, Predicate<StoredFile> counts) {
-        return files.stream().filter(counts).mapToLong(StoredFile::bytes).sum();
+    private boolean isBusy(Path file) {
+        return reservations.containsKey(ContentCache.nameOf(file))
+                || users.stream().anyMatch(user -> user.isInUse(file));
     }
 
-    private long evict(List<StoredFile> victims, Consumer<String> evicted) {
-        long freed = 0;
-        for (StoredFile file : victims) {
-            Optional<CacheLabels.Label> label = CacheLabels.read(file.path());
-            if (store.remove(file.path())) {
-                freed += file.bytes();
-                label.ifPresent(known -> evicted.accept(known.key()));
-            }
-        }
-        return freed;
+    private boolean evict(Path file) {
+        Optional<CacheLabels.Label> label = CacheLabels.read(file);
+        boolean isGone = !isBusy(file) && store.remove(file);
+        label.filter(known -> isGone).ifPresent(known -> users.forEach(user -> user.evicted(known.key())));
+        return isGone;
+    }
+
+    @Override
+    public List<StoredItem> items() {
+        Map<String, List<StoredFile>> entries =
+                store.storedFiles().stream().collect(Collectors.groupingBy(file -> ContentCache.nameOf(file.path())));
+        return entries.values().stream().map(this::item).toList();
+    }
+
+    private StoredItem item(List<StoredFile> entry) {
+        List<StoredFile> files = entry.stream()
+                .sorted(Comparator.comparing(StoredFile::isMetadata))
+                .toList();
+        List<Path> paths = files.stream().map(StoredFile::path).toList();
+        StoredItem.Removal removal = () -> paths.stream().allMatch(this::evict);
+        return new StoredItem(
+                StorageKind.CACHE,
+                "",
+                paths,
+                files.get(0).used().toInstant(),
+                isBusy(paths.get(0)) ? Optional.empty() : Optional.of(removal));
+    }
+
+    @Override
+    public List<Path> withDigest(String hex) {
+        return List.of(store.path(Digests.KEY + hex));
+    }
+
+    @Override
+    public List<Path> withLength(Set<Long> lengths) {
+        return ContentIndex.list(store.directory(), ContentIndex.LISTED_MAX).stream()
+                .filter(file -> !String.valueOf(file.getFileName()).startsWith(".")
+                        && lengths.contains(file.toFile().length()))
+                .toList();
     }
 
     /** Ends a reservation; the content then counts with its size on disk. Never blocks. */
     public void release(String key) {
         reservations.remove(ContentCache.nameOf(store.path(key)));
+        budget.release(store.path(key));
     }
 }

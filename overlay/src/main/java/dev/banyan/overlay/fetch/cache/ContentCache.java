@@ -7,6 +7,8 @@ import dev.banyan.overlay.bulk.disk.VerifiedFile;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.storage.Claim;
+import dev.banyan.overlay.storage.DiskBudget;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -91,21 +93,33 @@ public final class ContentCache {
     private final Path directory;
     private final CacheSpace space;
     private final DownloadHistory history;
+    private final DiskBudget budget;
     private final AtomicFile.Opener opener;
     /** Keeps readers from pairing the content of one {@link #put} with the digests of another. */
     private final Object replacing = new Object();
 
-    /** @param bytesMax size limit of all content */
+    /**
+     * Opens a cache outside a node.
+     *
+     * @param bytesMax size limit of all content
+     */
     public ContentCache(Path directory, long bytesMax) {
-        this(directory, bytesMax, FileChannel::open);
+        this(directory, bytesMax, DiskBudget.plain());
+    }
+
+    /** Opens a node's cache, and adds it to the budget. */
+    public ContentCache(Path directory, long bytesMax, DiskBudget budget) {
+        this(directory, bytesMax, budget, FileChannel::open);
     }
 
     /** @param opener opens the files that are synced */
-    ContentCache(Path directory, long bytesMax, AtomicFile.Opener opener) {
+    ContentCache(Path directory, long bytesMax, DiskBudget budget, AtomicFile.Opener opener) {
+        this.budget = budget;
         this.directory = directory;
         this.opener = opener;
-        this.space = new CacheSpace(this, bytesMax);
+        this.space = new CacheSpace(this, bytesMax, budget);
         this.history = new DownloadHistory(this);
+        budget.add(space);
     }
 
     /** Holds complete and partial content. */
@@ -358,6 +372,48 @@ public final class ContentCache {
         Path path = path(key);
         DigestFile.write(path, content.length, chunkBytes, index -> digest);
         AtomicFile.writeUnsynced(path, temporaryFor(path), out -> out.write(content));
+    }
+
+    /** Returns the files outside the cache, such as the layers of pushed images, that should have the content of a key. */
+    public List<Path> storedElsewhere(String key, long bytes) {
+        return key.startsWith(Digests.KEY) && !has(key)
+                ? budget.index().withDigest(key.substring(Digests.KEY.length()), bytes)
+                : List.of();
+    }
+
+    /** Verifies such a file, and stores it as a hard link or, on another file system, as a copy. Returns whether it has. */
+    public boolean adopt(String key, String name, Path file) {
+        try {
+            prepare();
+            if (!space.makeRoom(key, Files.size(file))) {
+                return false;
+            }
+            label(key, name);
+            Path part = temporaryFor(path(key));
+            try {
+                Files.delete(part);
+                linkOrCopy(file, part);
+                CacheMigration.addDigests(part, key);
+                Files.move(part, path(key), StandardCopyOption.ATOMIC_MOVE);
+                return true;
+            } finally {
+                Files.deleteIfExists(part);
+            }
+        } catch (IOException e) {
+            LOG.debug("cannot use {} for {}", file, key, e);
+            return false;
+        }
+    }
+
+    private void linkOrCopy(Path file, Path to) throws IOException {
+        try {
+            Files.createLink(to, file);
+        } catch (IOException | UnsupportedOperationException e) {
+            try (Claim room = budget.claim(to, "a layer")) {
+                room.require(Files.size(file));
+                Files.copy(file, to);
+            }
+        }
     }
 
     /** All content, complete or not, least recently used first. */

@@ -17,6 +17,7 @@ import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.core.MembershipSettings;
 import dev.banyan.overlay.security.SecuritySettings;
 import dev.banyan.overlay.signing.SourceSettings;
+import dev.banyan.overlay.storage.StorageSettings;
 import dev.banyan.overlay.transfers.SendSettings;
 import dev.banyan.tree.config.Names;
 import dev.banyan.tree.config.Section;
@@ -67,6 +68,7 @@ public record NodeSettings(
         TransferSettings transfer,
         DiskPoolSettings disk,
         OriginSettings origin,
+        StorageSettings storage,
         EmulatedNetwork emulation) {
 
     private static final List<String> LOG_LEVELS = List.of("off", "error", "warn", "info", "debug", "trace");
@@ -119,6 +121,7 @@ public record NodeSettings(
                 TransferSettings.from(bulk),
                 DiskPoolSettings.from(bulk.section("disk")),
                 OriginSettings.from(banyan.section("origin"), banyan.optionalPath("state-directory")),
+                StorageSettings.from(banyan.section("storage")),
                 network.apply(PlacedNetwork.from(banyan.section("emulation"))));
         Exposure.check(banyan, settings);
         if (settings.sources().requireSignature()

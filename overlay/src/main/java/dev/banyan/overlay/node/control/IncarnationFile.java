@@ -29,8 +29,9 @@ record IncarnationFile(Path file) {
     }
 
     void write(long incarnation) throws IOException {
-        AtomicFile.at(file).write(Long.toString(incarnation));
-        AtomicFile.at(copy()).write(Checksum.append((COPY_FORMAT + incarnation).getBytes(StandardCharsets.US_ASCII)));
+        AtomicFile.at(file).writeEvenIfFull(Long.toString(incarnation).getBytes(StandardCharsets.US_ASCII));
+        AtomicFile.at(copy())
+                .writeEvenIfFull(Checksum.append((COPY_FORMAT + incarnation).getBytes(StandardCharsets.US_ASCII)));
     }
 
     /** Returns 0 if the file has been deleted, or if both it and the copy are damaged. */

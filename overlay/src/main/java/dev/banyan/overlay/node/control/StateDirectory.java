@@ -8,6 +8,7 @@ import dev.banyan.overlay.membership.core.CoreGreeting;
 import dev.banyan.overlay.security.RootAccess;
 import dev.banyan.overlay.security.SecretFiles;
 import dev.banyan.overlay.seed.core.RememberedNetwork;
+import dev.banyan.overlay.storage.FreeSpace;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -29,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class StateDirectory implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StateDirectory.class);
     private static final int TEXT_MAX = 64;
+    private static final long FULL_BELOW_BYTES = 1 << 20;
     private static final long MEMBERS_BYTES_MAX = 32 << 20;
 
     private static final long CONTACTS_BYTES_MAX = 64 << 10;
@@ -123,12 +125,21 @@ public final class StateDirectory implements AutoCloseable {
                 channel.close();
                 throw taken(directory, node, holder);
             }
-            channel.truncate(0);
-            channel.write(
-                    ByteBuffer.wrap(Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII)));
+            writePid(channel, file);
             return channel;
         } catch (IOException e) {
             throw cannot("lock", file, e);
+        }
+    }
+
+    /** The process ID only improves an error message, so a full disk does not stop the node. */
+    private static void writePid(FileChannel channel, Path file) {
+        byte[] pid = Long.toString(ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
+        try {
+            channel.write(ByteBuffer.wrap(pid), 0);
+            channel.truncate(pid.length);
+        } catch (IOException e) {
+            LOG.debug("cannot write the process ID to {}", file, e);
         }
     }
 
@@ -161,14 +172,19 @@ public final class StateDirectory implements AutoCloseable {
      */
     public long nextIncarnation(long nowMillis) {
         Path file = directory.resolve("incarnation");
+        IncarnationFile last = new IncarnationFile(file);
+        long next = nowMillis;
         try {
-            IncarnationFile last = new IncarnationFile(file);
-            long next = Math.max(nowMillis, last.read() + 1);
+            next = Math.max(next, last.read() + 1);
             last.write(next);
-            return next;
         } catch (IOException e) {
-            throw cannot("write", file, e);
+            if (FreeSpace.of(directory.toFile()).orElse(Long.MAX_VALUE) >= FULL_BELOW_BYTES) {
+                throw cannot("write", file, e);
+            }
+            LOG.warn(
+                    "cannot write {}, because the disk is full; do not set the clock back before the next start", file);
         }
+        return next;
     }
 
     /** Addresses of the members known last; whatever cannot be read is no address. */

@@ -4,6 +4,7 @@ import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.digest.Sha256;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -12,8 +13,14 @@ import org.jspecify.annotations.Nullable;
 
 /** The newest record for each key and author. An author can displace only its own records. Not thread-safe. */
 public final class RecordTable {
-    /** Maximum number of records of one node, including tombstones. */
+    /** Maximum number of records of one node, including tombstones but not images. */
     public static final int QUOTA = 64;
+
+    /** The prefix of the keys of pushed images. */
+    public static final String IMAGES = "images/";
+
+    /** Maximum number of such records of one node. Releases up to 0.2.0 count them towards {@link #QUOTA}. */
+    public static final int IMAGE_QUOTA = 64;
 
     /** A CA writes one record per revocation. */
     public static final int AUTHORITY_QUOTA = 100_000;
@@ -58,7 +65,7 @@ public final class RecordTable {
      * @throws IllegalStateException if the author's quota or the sequence is exhausted
      */
     public long nextSequence(RecordId id, Predicate<String> authorised) {
-        if (get(id).isEmpty() && of(id.author()).size() >= quota(id)) {
+        if (get(id).isEmpty() && countOf(id) >= quota(id)) {
             throw new IllegalStateException(id.author() + " has reached its quota of " + quota(id) + " records");
         }
         Optional<DurableRecord> winner = winner(id.key(), authorised.or(id.author()::equals));
@@ -71,7 +78,29 @@ public final class RecordTable {
     }
 
     private static int quota(RecordId id) {
-        return id.isOfAuthority() ? AUTHORITY_QUOTA : QUOTA;
+        return id.isOfAuthority() ? AUTHORITY_QUOTA : isImage(id.key()) ? IMAGE_QUOTA : QUOTA;
+    }
+
+    private static boolean isImage(String key) {
+        return key.startsWith(IMAGES);
+    }
+
+    /** The keys that count towards the same quota as a node's slot, in ascending order. */
+    private List<String> rivals(RecordId id) {
+        return byAuthor.getOrDefault(id.author(), new TreeMap<>()).keySet().stream()
+                .filter(key -> isImage(key) == isImage(id.key()))
+                .toList();
+    }
+
+    private int countOf(RecordId id) {
+        return id.isOfAuthority()
+                ? byAuthor.getOrDefault(id.author(), new TreeMap<>()).size()
+                : rivals(id).size();
+    }
+
+    private String lastRival(RecordId id) {
+        List<String> keys = rivals(id);
+        return keys.get(keys.size() - 1);
     }
 
     /** Whether {@link #put} would store it. Of an author that exceeds its quota, all nodes keep the same records: those with the lowest keys. A revocation is never evicted. */
@@ -84,7 +113,7 @@ public final class RecordTable {
         DurableRecord known = records.get(id.key());
         return known != null
                 ? stamp.supersedes(known.stamp())
-                : records.size() < quota(id) || (!id.isOfAuthority() && id.key().compareTo(records.lastKey()) < 0);
+                : countOf(id) < quota(id) || (!id.isOfAuthority() && id.key().compareTo(lastRival(id)) < 0);
     }
 
     /** Stores a record that the table {@link #admits}, and returns the one that it evicts. */
@@ -93,8 +122,9 @@ public final class RecordTable {
         TreeMap<String, DurableRecord> records =
                 byAuthor.computeIfAbsent(record.id().author(), author -> new TreeMap<>());
         records.put(record.id().key(), record);
-        return records.size() > quota(record.id())
-                ? Optional.of(records.pollLastEntry().getValue().id())
+        return countOf(record.id()) > quota(record.id())
+                ? Optional.of(Objects.requireNonNull(records.remove(lastRival(record.id())))
+                        .id())
                 : Optional.empty();
     }
 

@@ -9,6 +9,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.BitSet;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -101,6 +102,26 @@ final class IdentifiedCopy implements DirectoryCopy {
     @Override
     public void read(long position, int length, ByteBuf into) throws IOException {
         tree.read(position, length, into);
+    }
+
+    @Override
+    public long entryBytes() {
+        return tree.entryBytes();
+    }
+
+    @Override
+    public boolean adoptsFiles() {
+        return tree.adoptsFiles();
+    }
+
+    @Override
+    public CompletionStage<?> manifestKnown() {
+        return tree.manifestKnown();
+    }
+
+    @Override
+    public BitSet adoptFiles(Room room) throws IOException {
+        return tree.adoptFiles(room);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.ChunkFile;
 import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.Positional;
 import dev.banyan.overlay.bulk.disk.PrivateFile;
 import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.SparseFile;
@@ -11,14 +12,17 @@ import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.release.manifest.FileStatus;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestIndex;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.release.manifest.Owners;
 import dev.banyan.overlay.release.manifest.RawNames;
 import dev.banyan.overlay.release.store.ContentId;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.release.store.Versions;
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -27,9 +31,17 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.BitSet;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +55,14 @@ import org.jspecify.annotations.Nullable;
 final class IncomingDirectory implements DirectoryCopy {
     /** Contents that are on disk twice while they are moved, or a single chunk. */
     private static final int MOVE_BYTES = 1 << 20;
+
+    /** What a file or directory needs beyond its content, on average. */
+    private static final int ENTRY_BYTES = 4096;
+
+    /** A file of which more chunks are stored keeps them, rather than adopt a candidate. */
+    private static final int CARRIED_CHUNKS_MAX = 4;
+
+    private static final String ADOPTED = "adopted";
 
     private static final Set<OpenOption> READ = Set.of(StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS);
 
@@ -64,7 +84,13 @@ final class IncomingDirectory implements DirectoryCopy {
     /** Chunks that this life of the node has written into their files. */
     private final BitSet inFiles = new BitSet();
 
-    private @Nullable ManifestIndex index;
+    private final Optional<FileAdoption> adoption;
+    private final CompletableFuture<Void> manifestKnown = new CompletableFuture<>();
+
+    /** The paths of the adopted files, each with whether it is a hard link. Guarded by the lock. */
+    private final Map<String, Boolean> adopted = new HashMap<>();
+
+    private volatile @Nullable ManifestIndex index;
     /** Why the contents could not be moved out of the stream file; some are in neither place then. Guarded by the lock. */
     private @Nullable IOException moveFailure;
 
@@ -99,9 +125,11 @@ final class IncomingDirectory implements DirectoryCopy {
             BitSet there,
             boolean ownersAllowed,
             Landing landing,
-            FileOpener opener)
+            FileOpener opener,
+            FileAdoption stored)
             throws IOException {
         this.header = header;
+        this.adoption = stored.isPromising() ? Optional.of(stored) : Optional.empty();
         this.release = TransferKind.Directory.of(header).directory();
         this.holder = holder;
         this.root = Versions.filesIn(holder);
@@ -113,7 +141,11 @@ final class IncomingDirectory implements DirectoryCopy {
         this.inStream = (BitSet) there.clone();
         this.stream = new SparseFile(streamFile, header.fileBytes());
         if (streamFile.size() > 0 && isManifestVerified()) {
-            index = placed();
+            ManifestIndex known = placed();
+            index = known;
+            RecursiveDelete.delete(holder.resolve(ADOPTED));
+            unlinkBlobs(known);
+            manifestKnown.complete(null);
         } else {
             RecursiveDelete.delete(holder); // Without the manifest nobody knows what it is.
         }
@@ -145,8 +177,101 @@ final class IncomingDirectory implements DirectoryCopy {
                 placeIfPossible();
             } finally {
                 lock.writeLock().unlock();
+                manifestKnown.complete(null);
             }
         }
+    }
+
+    /** The blobs that an earlier run has linked must not be written, whatever kind of transfer resumes the copy. An image adopts them again. */
+    private void unlinkBlobs(ManifestIndex known) throws IOException {
+        for (ManifestReader entries = known.read(); entries.hasNext(); ) {
+            ManifestEntry entry = entries.next();
+            Path path = pathOf(entry);
+            if (StoredImages.digestOf(entry).isPresent()
+                    && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+                    && FileStatus.of(path).identity() != null) {
+                Files.delete(path);
+            }
+        }
+    }
+
+    @Override
+    public long entryBytes() {
+        ManifestIndex known = index;
+        return known == null ? 0 : (long) known.entries() * ENTRY_BYTES + release.manifestBytes();
+    }
+
+    @Override
+    public boolean adoptsFiles() {
+        return adoption.isPresent();
+    }
+
+    @Override
+    public CompletionStage<?> manifestKnown() {
+        return manifestKnown;
+    }
+
+    @Override
+    public BitSet adoptFiles(Room room) throws IOException {
+        ManifestIndex known = index;
+        if (known == null || adoption.isEmpty()) {
+            return new BitSet();
+        }
+        try {
+            return adopt(adoption.get().stage(known, holder.resolve(ADOPTED), room));
+        } finally {
+            RecursiveDelete.delete(holder.resolve(ADOPTED));
+        }
+    }
+
+    private BitSet adopt(List<FileAdoption.Source> staged) throws IOException {
+        BitSet chunks = new BitSet();
+        long runStart = 0;
+        long runEnd = 0;
+        lock.writeLock().lock();
+        try {
+            for (FileAdoption.Source source : staged.stream()
+                    .sorted(Comparator.comparingLong(FileAdoption.Source::position))
+                    .toList()) {
+                if (!removed && (source.isLink() || carryOver(source))) {
+                    Files.move(source.file(), pathOf(source.entry()), StandardCopyOption.ATOMIC_MOVE);
+                    adopted.put(source.entry().path(), source.isLink());
+                    runStart = source.position() == runEnd ? runStart : source.position();
+                    runEnd = source.position() + source.entry().sizeBytes();
+                    int first = (int) ((runStart + header.chunkBytes() - 1) / header.chunkBytes());
+                    int end = runEnd == header.fileBytes() ? header.chunkCount() : (int) (runEnd / header.chunkBytes());
+                    chunks.set(first, Math.max(first, end));
+                }
+            }
+        } finally {
+            lock.writeLock().unlock();
+        }
+        return chunks;
+    }
+
+    /** Copies the chunks that have already arrived into a candidate. Returns false if there are too many. */
+    private boolean carryOver(FileAdoption.Source source) throws IOException {
+        long end = source.position() + source.entry().sizeBytes();
+        int first = (int) (source.position() / header.chunkBytes());
+        int last = (int) ((end - 1) / header.chunkBytes());
+        BitSet stored = inFiles.get(first, last + 1);
+        stored.or(inStream.get(first, last + 1));
+        if (stored.isEmpty() || !Files.exists(pathOf(source.entry()))) {
+            return true;
+        }
+        if (stored.cardinality() > CARRIED_CHUNKS_MAX) {
+            return false;
+        }
+        try (FileChannel candidate = PrivateFile.open(source.file(), opener)) {
+            for (int chunk : stored.stream().toArray()) {
+                long from = Math.max(source.position(), header.chunkOffset(first + chunk));
+                int length = (int) (Math.min(end, header.chunkOffset(first + chunk) + header.chunkBytes()) - from);
+                ByteBuf bytes = Unpooled.buffer(length);
+                read(source.entry(), from - source.position(), length, bytes);
+                Positional.write(candidate, from - source.position(), bytes);
+            }
+        }
+        return true;
     }
 
     private boolean hasWholeManifest() {
@@ -221,6 +346,9 @@ final class IncomingDirectory implements DirectoryCopy {
             requireSameManifest(position, bytes.slice(bytes.readerIndex(), head));
         }
         known.pieces(position + head - release.manifestBytes(), length - head, (file, at, offset, count) -> {
+            if (adopted.getOrDefault(file.path(), false)) {
+                return;
+            }
             Path path = pathOf(file);
             try (FileChannel channel = PrivateFile.open(path, opener)) {
                 SparseFile content = new SparseFile(channel, file.sizeBytes());
@@ -326,7 +454,8 @@ final class IncomingDirectory implements DirectoryCopy {
         finishing = true;
         boolean withOwners = release.withOwners() && ownersAllowed && Owners.canBeGiven(holder);
         new DirectoryFinisher(root, known, withOwners, opener)
-                .finish((file, contentAt) -> !withOwners && cameAtOnce(file, contentAt));
+                .finish((file, contentAt) ->
+                        adopted.getOrDefault(file.path(), !withOwners && cameAtOnce(file, contentAt)));
         sync.await(known);
         try (FileChannel manifest = PrivateFile.open(Versions.manifestIn(holder), opener)) {
             long done = 0;

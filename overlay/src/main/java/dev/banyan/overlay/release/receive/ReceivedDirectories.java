@@ -16,13 +16,14 @@ import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.scan.DirectoryScan;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.Integrity;
-import dev.banyan.overlay.release.store.Pins;
 import dev.banyan.overlay.release.store.Pruning;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.release.store.StoredVersion;
 import dev.banyan.overlay.release.store.VersionLayout;
 import dev.banyan.overlay.release.store.VersionMetadata;
 import dev.banyan.overlay.release.store.Versions;
 import dev.banyan.overlay.signing.ReleaseSignature;
+import dev.banyan.overlay.storage.DiskBudget;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -33,7 +34,6 @@ import java.time.InstantSource;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,29 +51,26 @@ public final class ReceivedDirectories implements DirectoryStore {
     private final FileOpener opener;
     private final InstantSource clock;
     private final Pruning pruning;
+    private final DiskBudget budget;
     private final Reservations reservations;
     private final Activation.Listener listener;
 
-    /**
-     * @param ownersAllowed whether the operator lets senders say whom files belong to
-     * @param clock wall clock, as that of the file system
-     * @param disk prunes previous versions; may refuse
-     */
-    public ReceivedDirectories(
-            boolean ownersAllowed, FileOpener opener, InstantSource clock, Executor disk, Pins pins) {
-        this(ownersAllowed, opener, clock, new Pruning(clock, disk, pins), new Reservations(), activation -> {});
+    /** @param ownersAllowed whether the operator lets senders say whom files belong to */
+    public ReceivedDirectories(boolean ownersAllowed, FileOpener opener, Pruning pruning, DiskBudget budget) {
+        this(ownersAllowed, opener, pruning, budget, new Reservations(), activation -> {});
     }
 
     private ReceivedDirectories(
             boolean ownersAllowed,
             FileOpener opener,
-            InstantSource clock,
             Pruning pruning,
+            DiskBudget budget,
             Reservations reservations,
             Activation.Listener listener) {
         this.ownersAllowed = ownersAllowed;
         this.opener = opener;
-        this.clock = clock;
+        this.clock = pruning.clock();
+        this.budget = budget;
         this.pruning = pruning;
         this.reservations = reservations;
         this.listener = listener;
@@ -81,7 +78,12 @@ public final class ReceivedDirectories implements DirectoryStore {
 
     /** The same directories for one transfer, whose listener is told before the name changes. */
     public ReceivedDirectories reportingTo(Activation.Listener other) {
-        return new ReceivedDirectories(ownersAllowed, opener, clock, pruning, reservations, other);
+        return new ReceivedDirectories(ownersAllowed, opener, pruning, budget, reservations, other);
+    }
+
+    /** The node's disk space. */
+    public DiskBudget budget() {
+        return budget;
     }
 
     /** The names that follow a deployment. */
@@ -116,6 +118,14 @@ public final class ReceivedDirectories implements DirectoryStore {
         return header.kind().isRequestedCopy() && end > 0 && name.charAt(end) == '@'
                 ? target.resolveSibling(name.substring(0, end))
                 : target;
+    }
+
+    @Override
+    public String describe(TransferHeader header) {
+        String name = header.fileName();
+        return header.kind().isRequestedCopy()
+                ? StoredImages.readable(name.substring(0, Math.max(0, name.length() - SUPPLY_DIGITS - 1)))
+                : name;
     }
 
     private Activations activations(Path target, TransferHeader header) {
@@ -195,28 +205,19 @@ public final class ReceivedDirectories implements DirectoryStore {
 
     @Override
     public Optional<SourceContent> previous(Path target) throws IOException {
-        Optional<StoredVersion> current = new Versions(target, opener).current();
+        Versions versions = new Versions(target, opener);
+        Optional<StoredVersion> current = versions.current();
         try {
             return current.isEmpty()
                     ? Optional.empty()
-                    : Optional.of(current.get().open(opener));
+                    : Optional.of(
+                            versions.holdsImages()
+                                    ? current.get().openIgnoringTimes(opener)
+                                    : current.get().open(opener));
         } catch (IOException e) {
             Path manifest = Versions.manifestIn(current.orElseThrow().directory());
             LOG.warn("cannot reuse the current version of {}: cannot read {}: {}", target, manifest, e.getMessage());
             return Optional.empty();
-        }
-    }
-
-    @Override
-    public StoreException diskFull(Path target, long neededBytes, StoreException failure) {
-        try {
-            return pruning.describeSurplus(new Versions(target, opener))
-                    .map(surplus -> new StoreException(
-                            Kind.DISK_FULL, "disk full: " + neededBytes + " bytes are needed; " + surplus, failure))
-                    .orElse(failure);
-        } catch (IOException e) {
-            failure.addSuppressed(e);
-            return failure;
         }
     }
 
@@ -338,13 +339,28 @@ public final class ReceivedDirectories implements DirectoryStore {
         TransferHeader header = activations.header();
         return new IdentifiedCopy(
                 header,
-                landing -> new IncomingDirectory(header, tree, stream, there, ownersAllowed, landing, opener),
+                landing -> new IncomingDirectory(
+                        header,
+                        tree,
+                        stream,
+                        there,
+                        ownersAllowed,
+                        landing,
+                        opener,
+                        new FileAdoption(header, activations.versions(), budget.index())),
                 (holder, index, withOwners, content) -> {
                     VersionMetadata metadata = VersionMetadata.of(header, content, index.entries(), withOwners);
                     StoredVersion version = commit.apply(holder, metadata);
                     pruning.schedule(activations.versions());
                     return DirectoryContent.arrived(
-                            version.files(), version.openManifest(opener), index, metadata.contentBytes(), opener);
+                                    version.files(),
+                                    version.openManifest(opener),
+                                    index,
+                                    metadata.contentBytes(),
+                                    opener)
+                            .located(
+                                    version.files()::resolve,
+                                    !activations.versions().holdsImages());
                 });
     }
 

@@ -8,6 +8,7 @@ import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestIndex;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.release.manifest.RawNames;
+import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -79,6 +80,28 @@ public final class Integrity {
                         manifest.size(),
                         version.metadata().contentBytes())
                 .read();
+    }
+
+    /** Reads a manifest without validating it first. */
+    static ManifestReader entries(FileChannel manifest) throws IOException {
+        return new ManifestReader(
+                (position, length, into) -> Positional.read(manifest, position, length, into), 0, manifest.size(), 0);
+    }
+
+    /** Describes the first file that is missing or has another length; empty if there is none. No contents are read. */
+    public static Optional<String> missing(StoredVersion version, FileOpener opener) {
+        try (FileChannel manifest = version.openManifest(opener)) {
+            for (ManifestReader entries = entries(manifest); entries.hasNext(); ) {
+                ManifestEntry entry = entries.next();
+                File file = version.original(entry).toFile();
+                if (entry.kind() == ManifestEntry.Kind.FILE && !(file.isFile() && file.length() == entry.sizeBytes())) {
+                    return Optional.of(entry.text() + " is missing or incomplete");
+                }
+            }
+            return Optional.empty();
+        } catch (IOException e) {
+            return Optional.of("it cannot be read: " + e.getMessage());
+        }
     }
 
     private Optional<String> check(FileChannel manifest) throws IOException {

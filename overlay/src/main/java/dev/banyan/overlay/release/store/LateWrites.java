@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.slf4j.Logger;
@@ -32,7 +33,7 @@ record LateWrites(Path holder, SharedStorage storage) {
     /** Records that a path is about to be copied. */
     void expect(Path relative) {
         try {
-            Map<String, Long> since = new TreeMap<>(read());
+            Map<String, Long> since = new TreeMap<>(read(holder));
             if (since.putIfAbsent(relative.toString(), System.currentTimeMillis() - RESOLUTION_MILLIS) == null) {
                 JsonFile.write(holder.resolve(FILE), new Copies(FORMAT, since));
             }
@@ -42,7 +43,12 @@ record LateWrites(Path holder, SharedStorage storage) {
         }
     }
 
-    private Map<String, Long> read() throws IOException {
+    /** The paths of a version that have been copied to the shared storage. */
+    static List<Path> copiedPaths(Path holder) throws IOException {
+        return read(holder).keySet().stream().map(Path::of).toList();
+    }
+
+    private static Map<String, Long> read(Path holder) throws IOException {
         Path file = holder.resolve(FILE);
         return Files.exists(file) ? JsonFile.read(file, Copies.class, FORMAT).sinceMillis() : Map.of();
     }
@@ -50,7 +56,7 @@ record LateWrites(Path holder, SharedStorage storage) {
     /** Saves the files, and returns whether the version can be deleted. Idempotent. */
     boolean save() {
         try {
-            for (Map.Entry<String, Long> copy : read().entrySet()) {
+            for (Map.Entry<String, Long> copy : read(holder).entrySet()) {
                 Path relative = Path.of(copy.getKey());
                 for (Path files : new SharedPaths(holder).roots()) {
                     if (SharedStorage.isPlain(files, relative)) {

@@ -2,14 +2,13 @@ package dev.banyan.overlay.release.store;
 
 import dev.banyan.overlay.release.core.History;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -20,11 +19,15 @@ import org.slf4j.LoggerFactory;
  *
  * @param clock wall clock, as that of the file system
  * @param disk runs the deletions; may refuse
+ * @param discarded see {@code banyan.storage.discard}
  */
-public record Pruning(InstantSource clock, Executor disk, Pins pins) {
+public record Pruning(InstantSource clock, Executor disk, Pins pins, List<String> discarded) {
     private static final Logger LOG = LoggerFactory.getLogger(Pruning.class);
     /** A version is pruned this much later than it may be. */
     private static final Duration SLACK = Duration.ofSeconds(5);
+
+    /** The names with a version that waits for a process to end, each with one timer. */
+    private static final Set<Path> IN_USE = ConcurrentHashMap.newKeySet();
 
     /** Prunes in the background, because a large version takes long and a transfer must not wait for that. */
     public void schedule(Versions versions) {
@@ -38,33 +41,23 @@ public record Pruning(InstantSource clock, Executor disk, Pins pins) {
         runLater(versions);
     }
 
-    /** Says what the versions that await pruning take and when they go; empty if there are none. Blocking. */
-    public Optional<String> describeSurplus(Versions versions) throws IOException {
-        List<StoredVersion> surplus = new ArrayList<>(versions.surplus(pins));
-        surplus.sort(Comparator.comparing(StoredVersion::lastUse));
-        if (surplus.isEmpty()) {
-            return Optional.empty();
-        }
-        long bytes = surplus.stream()
-                .mapToLong(version -> version.metadata().contentBytes())
-                .sum();
-        Instant due =
-                surplus.get(surplus.size() - 1).lastUse().plus(History.GRACE).plus(SLACK);
-        long minutes = Math.max(0, Duration.between(clock.instant(), due).toMinutes()) + 1;
-        return Optional.of(
-                bytes + " are used by " + surplus.size() + " previous version" + (surplus.size() == 1 ? "" : "s")
-                        + ", pruned within " + minutes + " min; send again then, or delete the oldest: "
-                        + surplus.get(0).directory());
+    private void runLater(Versions versions) {
+        later(() -> disk.execute(() -> run(versions)));
     }
 
-    private void runLater(Versions versions) {
-        long seconds = History.GRACE.plus(SLACK).toSeconds();
-        CompletableFuture.delayedExecutor(seconds, TimeUnit.SECONDS, disk).execute(() -> run(versions));
+    private static void later(Runnable task) {
+        CompletableFuture.delayedExecutor(History.GRACE.plus(SLACK).toSeconds(), TimeUnit.SECONDS, Runnable::run)
+                .execute(task);
     }
 
     private void run(Versions versions) {
         try {
-            versions.sweep(clock.instant(), pins);
+            if (!versions.sweep(clock.instant(), pins, discarded) && IN_USE.add(versions.target())) {
+                later(() -> {
+                    IN_USE.remove(versions.target());
+                    disk.execute(() -> run(versions));
+                });
+            }
         } catch (IOException e) {
             LOG.warn("cannot prune the previous versions of {}: {}", versions.target(), e.toString());
         }

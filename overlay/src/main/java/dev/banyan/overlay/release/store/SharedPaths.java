@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.storage.ContentIndex;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -36,6 +37,7 @@ public record SharedPaths(Path holder) {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPaths.class);
     private static final String SHIPPED = "shipped";
     private static final String LIST = "shared";
+    private static final String DISPLACED = "displaced-";
 
     /** The location of a path of the manifest. */
     Path original(Path relative) {
@@ -49,6 +51,13 @@ public record SharedPaths(Path holder) {
     /** The directories that contain the version's own files, whether their paths are linked or not. */
     List<Path> roots() {
         return List.of(Versions.filesIn(holder), holder.resolve(SHIPPED));
+    }
+
+    /** What an application had put in the place of a link. */
+    List<Path> displaced() {
+        return ContentIndex.list(holder, Integer.MAX_VALUE).stream()
+                .filter(path -> String.valueOf(path.getFileName()).startsWith(DISPLACED))
+                .toList();
     }
 
     /** The paths that are linked. */
@@ -189,7 +198,7 @@ public record SharedPaths(Path holder) {
                 Path shipped = createParents(holder, Path.of(SHIPPED).resolve(relative));
                 // If the link has been replaced since an earlier activation, the original is already there.
                 Path saved = Files.exists(shipped, LinkOption.NOFOLLOW_LINKS)
-                        ? holder.resolve("displaced-" + UUID.randomUUID())
+                        ? holder.resolve(DISPLACED + UUID.randomUUID())
                         : shipped;
                 AtomicFile.at(saved).moveFrom(inVersion);
             }

@@ -5,8 +5,12 @@ import dev.banyan.overlay.bulk.disk.RecursiveDelete;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.storage.ContentIndex;
+import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.storage.StoredItem;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -16,6 +20,10 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -28,6 +36,9 @@ public final class SharedStorage {
 
     /** Holds the older of two files that were both in use at one shared path, and {@link LateWrites}. */
     private static final String REPLACED = ".replaced";
+
+    /** Holds the {@link UnsharedFiles} of pruned versions, in a directory for each. */
+    private static final String UNSHARED = ".unshared";
 
     private static final String PARTIAL = ".banyan-partial";
     private static final Logger LOG = LoggerFactory.getLogger(SharedStorage.class);
@@ -190,6 +201,59 @@ public final class SharedStorage {
             publish(unused, saved);
         }
         return saved;
+    }
+
+    /** Moves the rest of a pruned version here, and returns its new path. */
+    Path keepUnshared(Path files) throws IOException {
+        Path all = root.resolve(UNSHARED);
+        if (isSent() || Files.isSymbolicLink(all)) {
+            throw new IOException(all + " is a link, or part of a directory that was sent");
+        }
+        if (!Files.isDirectory(root)) {
+            VersionLayout.createOpenToAll(root);
+        }
+        AtomicFile.at(all, opener).withPermissions("rwx------").createDirectories();
+        String time = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString().replace(":", "");
+        Path kept = all.resolve(time);
+        for (int copy = 2; Files.exists(kept, LinkOption.NOFOLLOW_LINKS); copy++) {
+            kept = all.resolve(time + "-" + copy);
+        }
+        try {
+            AtomicFile.at(kept, opener).moveFrom(files);
+        } catch (AtomicMoveNotSupportedException e) {
+            publish(files, kept);
+        }
+        return kept;
+    }
+
+    /** The shared data, and what {@link #keepUnshared} has kept. */
+    List<StoredItem> items(String name) {
+        Path all = root.resolve(UNSHARED);
+        if (!Files.isDirectory(root) || isSent()) {
+            return List.of();
+        }
+        List<StoredItem> items = new ArrayList<>();
+        List<Path> shared = ContentIndex.list(root, Integer.MAX_VALUE).stream()
+                .filter(path -> !path.equals(all))
+                .toList();
+        if (!shared.isEmpty()) {
+            items.add(StoredItem.kept(StorageKind.SHARED, name, shared));
+        }
+        for (Path kept : Files.isSymbolicLink(all) ? List.<Path>of() : ContentIndex.list(all, Integer.MAX_VALUE)) {
+            items.add(new StoredItem(StorageKind.UNSHARED, name, List.of(kept), Instant.EPOCH, Optional.of(() -> {
+                RecursiveDelete.delete(kept);
+                return true;
+            })));
+        }
+        return items;
+    }
+
+    private boolean isSent() {
+        try {
+            return StoredName.isReceivedDirectory(root);
+        } catch (IOException e) {
+            return true;
+        }
     }
 
     /** Whether two paths are files with the same content, or links with the same target. */

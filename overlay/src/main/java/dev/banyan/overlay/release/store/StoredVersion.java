@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.release.manifest.RawNames;
 import java.io.IOException;
@@ -34,6 +35,11 @@ public record StoredVersion(int number, Path directory, VersionMetadata metadata
 
     public Path files() {
         return Versions.filesIn(directory);
+    }
+
+    /** Where the version has the path of an entry, also if that is shared. */
+    public Path original(ManifestEntry entry) {
+        return new SharedPaths(directory).original(RawNames.toPath(entry.path()));
     }
 
     public Version asVersion() {

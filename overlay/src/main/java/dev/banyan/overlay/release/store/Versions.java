@@ -7,9 +7,11 @@ import dev.banyan.overlay.bulk.disk.StoreException.Kind;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.bulk.transfer.ReleaseStamp;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.core.Version;
 import dev.banyan.overlay.release.core.VersionId;
+import dev.banyan.overlay.storage.OpenFiles;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;
@@ -25,6 +27,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -39,6 +43,13 @@ public final class Versions {
     /** Shared by all nodes of the JVM, because several may receive into one directory. */
     private static final List<Object> LOCKS =
             Stream.generate(Object::new).limit(64).toList();
+
+    /** Held while the retired versions of a name are deleted, which takes long. Never held together with one of {@link #LOCKS}. */
+    private static final List<Object> DELETION_LOCKS =
+            Stream.generate(Object::new).limit(64).toList();
+
+    /** Counts the versions that the nodes of this JVM have added. */
+    static final AtomicLong ADDED = new AtomicLong();
 
     /** The unreadable versions that have been logged. Every operation on a name lists its versions several times. */
     private static final Set<Path> REPORTED = ConcurrentHashMap.newKeySet();
@@ -97,9 +108,7 @@ public final class Versions {
         List<StoredVersion> versions = new ArrayList<>();
         for (Path path : layout.entries(NUMBER)) {
             try {
-                Path metadata = path.resolve(ABOUT);
-                Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
-                versions.add(new StoredVersion(numberOf(path), path, VersionMetadata.read(metadata), lastUse));
+                versions.add(read(path));
             } catch (IOException e) {
                 // Another thread may have pruned it since the listing.
                 if (Files.exists(path) && isFirstReport(path)) {
@@ -109,6 +118,17 @@ public final class Versions {
         }
         versions.sort(Comparator.comparingInt(StoredVersion::number));
         return versions;
+    }
+
+    static StoredVersion read(Path directory) throws IOException {
+        Path metadata = directory.resolve(ABOUT);
+        Instant lastUse = Files.getLastModifiedTime(metadata).toInstant();
+        return new StoredVersion(numberOf(directory), directory, VersionMetadata.read(metadata), lastUse);
+    }
+
+    /** The directories of all versions, including damaged and retired ones. */
+    List<Path> directories() throws IOException {
+        return layout.entries(ANY_NUMBER);
     }
 
     private static boolean isFirstReport(Path version) {
@@ -200,6 +220,7 @@ public final class Versions {
                 return Optional.empty();
             }
             StoredVersion version = numbered(all, found.get().number());
+            AwaitedVersions.add(version);
             setLastUse(version, Instant.now());
             return Optional.of(version);
         }
@@ -248,7 +269,10 @@ public final class Versions {
             Path place = home.resolve(Integer.toString(number));
             try {
                 AtomicFile.at(place, opener).moveFrom(holder);
-                return new StoredVersion(number, place, metadata, Instant.now());
+                StoredVersion added = new StoredVersion(number, place, metadata, Instant.now());
+                AwaitedVersions.add(added);
+                ADDED.incrementAndGet();
+                return added;
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
                 LOG.debug("{} was created by another node that shares the receive directory", place);
             }
@@ -284,6 +308,7 @@ public final class Versions {
         Path link = parent.resolve(VersionLayout.NEXT + "." + version.number());
         Path receiveDirectory = parent.resolve("..").normalize();
         AtomicFile.at(target, opener).linkTo(receiveDirectory.relativize(version.linkTarget()), link);
+        AwaitedVersions.remove(version);
         try {
             save(next);
         } catch (IOException e) {
@@ -311,13 +336,24 @@ public final class Versions {
         Files.setLastModifiedTime(version.directory().resolve(ABOUT), FileTime.from(time));
     }
 
-    /** Deletes the {@link History#prunable} versions, those with damaged metadata, and what an interrupted deletion has left. */
-    public void sweep(Instant now, Pins pins) throws IOException {
+    /**
+     * Deletes the {@link History#prunable} versions, those with damaged metadata, and what an interrupted deletion has left.
+     *
+     * @param discarded see {@code banyan.storage.discard}
+     * @return false if a version was left because a process uses it
+     */
+    public boolean sweep(Instant now, Pins pins, List<String> discarded) throws IOException {
+        Lazy<OpenFiles> open = new Lazy<>(Versions::openFiles);
+        boolean isDone = true;
         synchronized (lock()) {
             List<StoredVersion> all = all();
             resetFutureUses(all, now);
             if (!isCurrentUnreadable(all)) {
                 for (StoredVersion version : unpinned(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
+                    if (open.get().uses(version.files())) {
+                        isDone = false;
+                        continue;
+                    }
                     LOG.info(
                             "pruning version {} of {}", version.asVersion().id().shortText(), target);
                     retire(version.directory());
@@ -325,10 +361,16 @@ public final class Versions {
                 retireDamaged(now.minus(History.GRACE));
             }
         }
-        deleteRemoved();
+        deleteRemoved(discarded);
         synchronized (lock()) {
             layout.deleteEmpty(layout.entries(ANY_NUMBER).isEmpty());
         }
+        return isDone;
+    }
+
+    /** The files of versions that processes use now. */
+    static OpenFiles openFiles() {
+        return OpenFiles.containing("/" + StoredName.FILES);
     }
 
     /**
@@ -363,12 +405,47 @@ public final class Versions {
         }
     }
 
-    /** The {@link History#surplus} versions that are not pinned. */
-    List<StoredVersion> surplus(Pins pins) throws IOException {
+    /** The {@link History#surplus} versions that can be deleted before their {@link History#GRACE} is over. */
+    List<StoredVersion> evictable(Instant now, Pins pins, Supplier<OpenFiles> open) throws IOException {
         List<StoredVersion> all = all();
-        return isCurrentUnreadable(all)
-                ? List.of()
-                : unpinned(all, historyOf(all).surplus(), pins);
+        if (isCurrentUnreadable(all)) {
+            return List.of();
+        }
+        History history = historyOf(all);
+        // A hook that has succeeded has moved the application to the current version. No application runs from an
+        // image.
+        boolean isVacated = holdsImages()
+                || history.current().isEmpty()
+                || history.goodNumbers().indexOf(history.currentNumber()) == 0;
+        return unpinned(all, history.surplus(), pins).stream()
+                .filter(version ->
+                        !AwaitedVersions.contains(version) && !open.get().uses(version.files()))
+                .filter(version -> isVacated
+                        || open.get().isComplete()
+                        || version.lastUse().plus(History.GRACE).isBefore(now))
+                .toList();
+    }
+
+    /** Deletes a version if it is still {@link #evictable}, and returns whether it has. */
+    boolean evict(StoredVersion version, Pruning pruning, Supplier<OpenFiles> open) throws IOException {
+        synchronized (lock()) {
+            if (!evictable(pruning.clock().instant(), pruning.pins(), open).contains(version)) {
+                return false;
+            }
+            LOG.info("evicting version {} of {}", version.asVersion().id().shortText(), target);
+            retire(version.directory());
+        }
+        deleteRemoved(pruning.discarded());
+        Path retired = version.directory().resolveSibling(version.number() + REMOVED);
+        if (Files.exists(version.directory()) || Files.exists(retired)) {
+            throw new IOException("files remain; the node's log has the cause");
+        }
+        return true;
+    }
+
+    /** Whether the name is a repository. Its blobs may be hard links to cache entries, and then have other times than their manifests state. */
+    public boolean holdsImages() {
+        return StoredImages.isName(String.valueOf(target.getFileName()));
     }
 
     private List<StoredVersion> unpinned(List<StoredVersion> all, List<Version> candidates, Pins pins)
@@ -378,7 +455,10 @@ public final class Versions {
             unpinned.add(numbered(all, candidate.number()));
         }
         for (VersionId id : pins.of(layout)) {
-            bestOf(all, id).ifPresent(pinned -> unpinned.removeIf(version -> version.number() == pinned.number()));
+            bestOf(all, id).ifPresent(pinned -> {
+                AwaitedVersions.remove(pinned);
+                unpinned.removeIf(version -> version.number() == pinned.number());
+            });
         }
         return unpinned;
     }
@@ -401,7 +481,7 @@ public final class Versions {
     }
 
     /** Deletes the name and all its versions. */
-    public void deleteAll() throws IOException {
+    public void deleteAll(List<String> discarded) throws IOException {
         synchronized (lock()) {
             if (StoredName.isReceivedDirectory(target)) {
                 AtomicFile.at(target, opener).delete();
@@ -411,7 +491,7 @@ public final class Versions {
             }
             retireDamaged(Instant.MAX);
         }
-        sweep(Instant.EPOCH, Pins.NONE);
+        sweep(Instant.EPOCH, Pins.NONE, discarded);
     }
 
     /** Marks a version for deletion, unless it has {@link LateWrites} that cannot be saved. */
@@ -424,13 +504,20 @@ public final class Versions {
                 .moveFrom(version);
     }
 
-    private void deleteRemoved() throws IOException {
-        for (Path path : layout.entries(REMOVED_NUMBER)) {
-            try {
-                RecursiveDelete.delete(path);
-            } catch (IOException e) {
-                // The application may have created files as another user; that must not stop all pruning.
-                LOG.warn("cannot delete {}: {}; delete it manually", path, e.toString());
+    private void deleteRemoved(List<String> discarded) throws IOException {
+        synchronized (DELETION_LOCKS.get(Math.floorMod(target.hashCode(), DELETION_LOCKS.size()))) {
+            for (Path path : layout.entries(REMOVED_NUMBER)) {
+                try {
+                    if (!holdsImages()) {
+                        UnsharedFiles.setAside(path, new SharedStorage(target, opener), discarded, opener);
+                    }
+                    // First, because the manifest tells the application's files from the others after a crash.
+                    RecursiveDelete.delete(filesIn(path));
+                    RecursiveDelete.delete(path);
+                } catch (IOException e) {
+                    // The application may have created files as another user; that must not stop all pruning.
+                    LOG.warn("cannot delete {}: {}; check it for data, and delete it manually", path, e.toString());
+                }
             }
         }
     }

@@ -369,7 +369,7 @@ class IncomingFileTest {
 
     @Test
     void aFileLargerThanTheFreeSpaceIsRefusedBeforeTheFirstByte() throws IOException {
-        assertFails(Kind.DISK_FULL, () -> open("a", Long.MAX_VALUE)).hasMessageContaining("needs " + Long.MAX_VALUE);
+        assertFails(Kind.DISK_FULL, () -> open("a", Long.MAX_VALUE)).hasMessageContaining("needs 9.2 EB");
         assertThat(names()).isEmpty();
     }
 

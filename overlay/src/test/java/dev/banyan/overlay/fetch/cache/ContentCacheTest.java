@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.StorageKind;
 import dev.banyan.overlay.warning.CapturedLog;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -15,8 +17,9 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -32,12 +35,25 @@ class ContentCacheTest {
     final CapturedLog log = new CapturedLog(ContentCache.class);
 
     private final List<String> removed = new ArrayList<>();
+    private final DiskBudget budget = DiskBudget.plain();
+    private Predicate<Path> busy = path -> false;
     private ContentCache store;
 
     @BeforeEach
     void fill() throws IOException {
-        store = new ContentCache(directory.resolve("content"), 100);
-        assertThat(store.space().reserve("new", 0, path -> false, removed::add)).isEmpty();
+        store = new ContentCache(directory.resolve("content"), 100, budget);
+        store.space().add(new CacheSpace.User() {
+            @Override
+            public boolean isInUse(Path file) {
+                return busy.test(file);
+            }
+
+            @Override
+            public void evicted(String key) {
+                removed.add(key);
+            }
+        });
+        assertThat(reserve("new", 0, path -> false)).isEmpty();
         for (int i = 1; i <= 3; i++) {
             store.label("key " + i, "file");
             Path file = Files.write(store.path("key " + i), new byte[30]);
@@ -52,10 +68,11 @@ class ContentCacheTest {
     @Test
     void aRepeatedTransferLeavesNoUnsyncedFileInACompleteEntry() throws IOException {
         List<Path> synced = new ArrayList<>();
-        ContentCache cache = new ContentCache(store.directory(), 100, (path, options, attributes) -> {
-            synced.add(path);
-            return FileChannel.open(path, options, attributes);
-        });
+        ContentCache cache =
+                new ContentCache(store.directory(), 100, DiskBudget.plain(), (path, options, attributes) -> {
+                    synced.add(path);
+                    return FileChannel.open(path, options, attributes);
+                });
         cache.put("key 1", new byte[30]);
         Path entry = cache.path("key 1");
         Object label = Files.getAttribute(CacheLabels.of(entry), "fileKey");
@@ -78,8 +95,7 @@ class ContentCacheTest {
     @Test
     void whatWasNotUsedForLongestGoesFirst() {
         assertThat(has("key 1")).isTrue();
-        assertThat(store.space().reserve("new", 20, path -> false, removed::add))
-                .isEmpty();
+        assertThat(reserve("new", 20, path -> false)).isEmpty();
         assertThat(has("key 2")).isFalse();
         assertThat(has("key 1")).isTrue();
         assertThat(has("key 3")).isTrue();
@@ -88,71 +104,58 @@ class ContentCacheTest {
 
     @Test
     void releasesRoomWhileAnotherThreadWaitsForTheDisk() {
-        store.space()
-                .reserve(
-                        "other",
-                        20,
-                        path -> false,
-                        key -> assertThat(CompletableFuture.runAsync(
-                                        () -> store.space().release("new")))
-                                .succeedsWithin(SOON));
+        reserve("other", 20, path -> {
+            assertThat(CompletableFuture.runAsync(() -> store.space().release("new")))
+                    .succeedsWithin(SOON);
+            return false;
+        });
         assertThat(has("key 1")).isFalse();
     }
 
     @Test
     void whatIsInUseStays() {
-        assertThat(store.space().reserve("new", 60, path -> path.equals(store.path("key 1")), removed::add))
-                .isEmpty();
+        assertThat(reserve("new", 60, path -> path.equals(store.path("key 1")))).isEmpty();
         assertThat(has("key 1")).isTrue();
         assertThat(has("key 2")).isFalse();
         assertThat(has("key 3")).isFalse();
-        assertThat(store.space().reserve("new", 80, path -> true, removed::add).orElseThrow())
-                .contains("banyan.origin.limit");
+        assertThat(reserve("new", 80, path -> true).orElseThrow()).contains("banyan.origin.limit");
     }
 
     @Test
     void whatComesInHasItsRoomBeforeItIsThere() throws IOException {
-        assertThat(store.space().reserve("first", 60, path -> false, removed::add))
-                .isEmpty();
-        assertThat(store.space()
-                        .reserve("second", 60, path -> false, removed::add)
-                        .orElseThrow())
-                .contains("no room");
-        assertThat(store.space().reserve("second", 40, path -> false, removed::add))
-                .isEmpty();
+        assertThat(reserve("first", 60, path -> false)).isEmpty();
+        assertThat(reserve("second", 60, path -> false).orElseThrow()).contains("no room");
+        assertThat(reserve("second", 40, path -> false)).isEmpty();
         assertThat(removed).hasSize(3);
 
         // A part of it is there by now, and somebody else asks for the same.
         Files.write(store.directory().resolve("." + store.path("first").getFileName() + ".part"), new byte[50]);
-        assertThat(store.space().reserve("first", 60, path -> true, removed::add))
-                .isEmpty();
+        assertThat(reserve("first", 60, path -> true)).isEmpty();
         store.space().release("second");
-        assertThat(store.space().reserve("third", 40, path -> true, removed::add))
-                .isEmpty();
+        assertThat(reserve("third", 40, path -> true)).isEmpty();
     }
 
     @Test
     void contentThatIsLongerThanAllThatIsKeptIsRefusedAndNothingGoes() {
-        assertThat(store.space()
-                        .reserve("new", 101, path -> false, removed::add)
-                        .orElseThrow())
-                .contains("101 bytes");
+        assertThat(reserve("new", 101, path -> false).orElseThrow()).contains("101 bytes");
         assertThat(has("key 1")).isTrue();
     }
 
     @Test
-    void aFullDiskEvictsBeforeTheLimitIsReachedButNotInVain() throws IOException {
+    void theBudgetEvictsOnlyEntriesThatAreNotInUse() throws IOException {
         Path foreign = Files.write(store.directory().resolve("notes.txt"), new byte[30]);
-        long metadata = 64 * 1024;
-        assertThat(store.space()
-                        .reserve("new", 10, OptionalLong.of(0), path -> false, removed::add)
-                        .orElseThrow())
-                .contains("banyan.origin.directory");
-        assertThat(removed).isEmpty();
-        assertThat(store.space().reserve("new", 10, OptionalLong.of(metadata), path -> false, removed::add))
-                .isEmpty();
-        assertThat(removed).containsExactly("key 1");
+        busy = store.path("key 2")::equals;
+
+        assertThat(budget.prune(Set.of(StorageKind.CACHE), false).count()).isEqualTo(2);
+
+        assertThat(removed).containsExactly("key 1", "key 3");
+        assertThat(has("key 2")).isTrue();
         assertThat(foreign).exists();
+    }
+
+    private Optional<String> reserve(String key, long bytes, Predicate<Path> isInUse) {
+        busy = isInUse;
+        return store.space().reserve(key, key, bytes);
     }
 
     @ParameterizedTest

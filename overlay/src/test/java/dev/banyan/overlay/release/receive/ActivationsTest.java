@@ -85,7 +85,7 @@ class ActivationsTest {
     }
 
     private List<String> afterPruning() throws IOException {
-        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE);
+        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         List<String> kept = new ArrayList<>();
         for (StoredVersion version : versions.all()) {
             kept.add(Files.readString(version.files().resolve("file")));

@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileAttribute;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -84,7 +85,7 @@ class DeathWhileReceivingTest {
                     .as("after step " + step)
                     .isEqualTo(nextListing);
             new Versions(in.resolve("app"), FileOpener.SYSTEM)
-                    .sweep(Instant.now().plus(Duration.ofHours(1)), Pins.NONE);
+                    .sweep(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of());
             try (Stream<Path> left = Files.list(in)) {
                 assertThat(left)
                         .as("after step " + step)

@@ -14,6 +14,8 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.Pins;
+import dev.banyan.overlay.release.store.Pruning;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -84,7 +86,11 @@ public final class Passage {
     }
 
     public static ReceivedDirectories receiver(FileOpener opener) {
-        return new ReceivedDirectories(false, opener, InstantSource.system(), later -> {}, Pins.NONE);
+        return new ReceivedDirectories(
+                false,
+                opener,
+                new Pruning(InstantSource.system(), later -> {}, Pins.NONE, List.of()),
+                DiskBudget.plain());
     }
 
     public IncomingFile open(Path receiveDirectory, FileOpener opener) throws StoreException {
@@ -119,8 +125,11 @@ public final class Passage {
 
     /** The same where the operator lets senders say whom files belong to. */
     public void completeWithOwners(Path receiveDirectory) throws StoreException {
-        DirectoryStore directories =
-                new ReceivedDirectories(true, FileOpener.SYSTEM, InstantSource.system(), later -> {}, Pins.NONE);
+        DirectoryStore directories = new ReceivedDirectories(
+                true,
+                FileOpener.SYSTEM,
+                new Pruning(InstantSource.system(), later -> {}, Pins.NONE, List.of()),
+                DiskBudget.plain());
         complete(Destination.of(receiveDirectory, header, directories, FileOpener.SYSTEM)
                 .open(true));
     }

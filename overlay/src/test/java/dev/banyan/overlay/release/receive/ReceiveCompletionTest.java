@@ -14,6 +14,8 @@ import dev.banyan.overlay.bulk.transfer.TransferKind;
 import dev.banyan.overlay.hook.HookSettings;
 import dev.banyan.overlay.hook.Hooks;
 import dev.banyan.overlay.release.store.Pins;
+import dev.banyan.overlay.release.store.Pruning;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.tree.protocol.NodeId;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -49,7 +51,11 @@ class ReceiveCompletionTest {
                 List.of("a", "b", "last"),
                 SOON);
         storage = new ReceiveStorage(
-                new ReceivedDirectories(false, FileOpener.SYSTEM, InstantSource.system(), later -> {}, Pins.NONE),
+                new ReceivedDirectories(
+                        false,
+                        FileOpener.SYSTEM,
+                        new Pruning(InstantSource.system(), later -> {}, Pins.NONE, List.of()),
+                        DiskBudget.plain()),
                 new ReceivedFiles(Optional.of(state.resolve("received")), later -> {}),
                 new Hooks(settings, state.resolve("hooks"), "n", (target, version) -> {}),
                 null,

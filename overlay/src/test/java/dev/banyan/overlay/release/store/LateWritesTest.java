@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.release.core.History;
 import dev.banyan.overlay.release.receive.Passage;
+import dev.banyan.overlay.storage.ContentIndex;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,7 +70,7 @@ class LateWritesTest {
         share(2, 1);
         Files.writeString(uploads.resolve("late"), "late");
 
-        versions.deleteAll();
+        versions.deleteAll(List.of());
 
         assertThat(saved()).containsExactly("uploads/late");
     }
@@ -132,11 +133,14 @@ class LateWritesTest {
     }
 
     @Test
-    void aVersionWithoutTheRecordIsPruned() throws IOException {
+    void aVersionWithoutTheRecordIsPrunedAndItsUploadsAreSetAside() throws IOException {
         prune();
 
         assertThat(first.directory()).doesNotExist();
-        assertThat(storage.root()).doesNotExist();
+        assertThat(storage.root().resolve(".replaced")).doesNotExist();
+        assertThat(ContentIndex.list(storage.root().resolve(".unshared"), 2))
+                .singleElement()
+                .satisfies(kept -> assertThat(kept.resolve("uploads/early")).hasContent("early"));
     }
 
     private void share(int number, int running) throws IOException {
@@ -145,7 +149,7 @@ class LateWritesTest {
     }
 
     private void prune() throws IOException {
-        versions.sweep(Instant.now().plus(History.GRACE).plusSeconds(60), Pins.NONE);
+        versions.sweep(Instant.now().plus(History.GRACE).plusSeconds(60), Pins.NONE, List.of());
     }
 
     private List<String> saved() throws IOException {

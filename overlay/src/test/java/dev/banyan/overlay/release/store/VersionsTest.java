@@ -15,7 +15,6 @@ import dev.banyan.overlay.release.manifest.FileStatus;
 import dev.banyan.overlay.release.manifest.Owners;
 import dev.banyan.overlay.release.manifest.RawNames;
 import dev.banyan.overlay.release.receive.Passage;
-import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -71,12 +70,12 @@ class VersionsTest {
         }
         Instant now = Instant.now();
 
-        versions.sweep(now.plus(Duration.ofMinutes(9)), Pins.NONE);
+        versions.sweep(now.plus(Duration.ofMinutes(9)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(1, 2, 3, 4, 5);
-        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE);
+        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(3, 4, 5);
         send(6, 0);
-        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE);
+        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(6);
         assertThat(in.resolve("app").resolve("file")).hasContent("version 6");
     }
@@ -92,10 +91,10 @@ class VersionsTest {
             send(number, 2);
         }
 
-        versions.sweep(now, Pins.NONE);
-        versions.sweep(now.plus(Duration.ofMinutes(9)), Pins.NONE);
+        versions.sweep(now, Pins.NONE, List.of());
+        versions.sweep(now.plus(Duration.ofMinutes(9)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(1, 2, 3, 4, 5, 6);
-        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE);
+        versions.sweep(now.plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
         assertThat(numbers()).containsExactly(4, 5, 6);
     }
 
@@ -106,7 +105,7 @@ class VersionsTest {
                 in.resolve("app.versions").resolve("9.removed").resolve("files"));
         Files.writeString(left.resolve("file"), "old");
 
-        versions.sweep(Instant.now(), Pins.NONE);
+        versions.sweep(Instant.now(), Pins.NONE, List.of());
 
         assertThat(left.getParent()).doesNotExist();
     }
@@ -221,7 +220,7 @@ class VersionsTest {
         Path foreign = Files.createDirectories(in.resolve("app.versions/7.removed"));
         send(1, 0);
         send(2, 0);
-        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE);
+        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
 
         assertThat(Files.readSymbolicLink(in.resolve("app"))).isEqualTo(Path.of(".app.versions/2/files"));
         assertThat(numbers()).containsExactly(2);
@@ -243,23 +242,9 @@ class VersionsTest {
         send(1, 1);
         Files.delete(in.resolve("app"));
 
-        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE);
+        versions.sweep(Instant.now().plus(Duration.ofMinutes(11)), Pins.NONE, List.of());
 
         assertThat(in).isEmptyDirectory();
-    }
-
-    @Test
-    void aFullDiskIsExplainedByTheVersionsThatAwaitPruning() throws IOException {
-        StoreException full = new StoreException(StoreException.Kind.DISK_FULL, "disk full");
-        ReceivedDirectories receiver = Passage.receiver(FileOpener.SYSTEM);
-        send(1, 0);
-        assertThat(receiver.diskFull(in.resolve("app"), 50, full)).isSameAs(full);
-        send(2, 0);
-        send(3, 0);
-
-        assertThat(receiver.diskFull(in.resolve("app"), 50, full))
-                .hasMessageContaining("50 bytes are needed; 18 are used by 2 previous versions, pruned within 11 min")
-                .hasMessageEndingWith(in.resolve("app.versions/1").toString());
     }
 
     @Test

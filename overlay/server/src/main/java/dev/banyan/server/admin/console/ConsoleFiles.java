@@ -50,6 +50,7 @@ public final class ConsoleFiles extends AllDirectives {
             "reports",
             "send",
             "sites",
+            "storage",
             "transfers",
             "tree",
             "words");

@@ -73,6 +73,7 @@ final class AdminRoutes extends AllDirectives {
     private final StateRoutes state;
     private final DeploymentRoutes deployments;
     private final ImageRoutes images;
+    private final StorageRoutes storage;
     private final QuestionRoutes questions;
     private final DurableRoutes durable;
     private final ConsoleRoutes console;
@@ -103,6 +104,7 @@ final class AdminRoutes extends AllDirectives {
         this.state = new StateRoutes(settings, backend, streams);
         this.deployments = new DeploymentRoutes(backend, deferred, streams);
         this.images = new ImageRoutes(system, backend, deferred, streams);
+        this.storage = new StorageRoutes(backend, deferred, streams);
         this.questions = new QuestionRoutes(system, settings, backend, streams);
         this.durable = new DurableRoutes(backend.topics());
         this.console = new ConsoleRoutes(sessions);
@@ -232,6 +234,9 @@ final class AdminRoutes extends AllDirectives {
                                         .releases(Optional.ofNullable(values.get(SendRoutes.NAME))
                                                 .map(names -> names.get(0)))
                                         .thenApply(ReleasesReport::of))))),
+                path(
+                        segment("v1").slash("storage"),
+                        () -> get(() -> parameters(StorageRoutes.PARAMETERS, storage::usage))),
                 path(segment("v1").slash("durable"), () -> get(() -> withoutParameters(durable::report))),
                 path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::members))),
                 path(
@@ -394,6 +399,9 @@ final class AdminRoutes extends AllDirectives {
                 path(
                         segment("v1").slash("durable").slash(segment()).slash("delete"),
                         name -> post(() -> withoutParameters(() -> body(bytes -> durable.delete(name, bytes))))),
+                path(
+                        segment("v1").slash("storage").slash("prune"),
+                        () -> post(() -> withoutParameters(() -> body(storage::prune)))),
                 path(segment("v1").slash("reload"), () -> post(() -> withoutParameters(() -> body(this::reload)))),
                 path(
                         segment("v1").slash("edges").slash("reset"),

@@ -10,6 +10,7 @@ import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCode;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
@@ -35,8 +36,14 @@ final class DeferredResponses {
      * @param errorResponse maps an early failure to a response
      */
     CompletionStage<HttpResponse> of(CompletionStage<?> report, Function<Throwable, HttpResponse> errorResponse) {
+        return of(report, StatusCodes.ACCEPTED, errorResponse);
+    }
+
+    /** As above, with another status for a result that arrives soon. */
+    CompletionStage<HttpResponse> of(
+            CompletionStage<?> report, StatusCode status, Function<Throwable, HttpResponse> errorResponse) {
         return report.toCompletableFuture()
-                .thenApply(value -> Responses.json(StatusCodes.ACCEPTED, value))
+                .thenApply(value -> Responses.json(status, value))
                 .exceptionally(errorResponse)
                 .completeOnTimeout(deferred(report), keepAliveInterval.toMillis(), TimeUnit.MILLISECONDS);
     }

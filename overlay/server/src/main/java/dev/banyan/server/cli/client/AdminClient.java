@@ -192,4 +192,9 @@ public final class AdminClient {
     public ImageClient images() {
         return new ImageClient(connection);
     }
+
+    /** The calls for disk space. */
+    public StorageClient storage() {
+        return new StorageClient(connection);
+    }
 }

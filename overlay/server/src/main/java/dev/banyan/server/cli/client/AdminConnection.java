@@ -71,6 +71,15 @@ final class AdminConnection {
 
     /** Posts a request that may take so long that the node sends a success status first, and an error in the body. */
     <T> T postDeferred(String target, Object body, Class<T> type) {
+        return deferred(target, body, type);
+    }
+
+    /** As {@link #postDeferred}, for a GET. */
+    <T> T getDeferred(String target, Class<T> type) {
+        return deferred(target, null, type);
+    }
+
+    private <T> T deferred(String target, @Nullable Object body, Class<T> type) {
         try {
             PlainHttp.Response response = exchange(target, body);
             String json = response.body().stripLeading();

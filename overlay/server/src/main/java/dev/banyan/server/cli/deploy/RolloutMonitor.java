@@ -17,9 +17,11 @@ import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.transfer.SavingsText;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Follows a rollout or rollback, and prints its progress and result. Not thread-safe. */
 public final class RolloutMonitor {
@@ -30,6 +32,9 @@ public final class RolloutMonitor {
 
     /** Consecutive failed requests after which the node counts as gone. */
     private static final int ERRORS_MAX = 3;
+
+    /** {@code banyan deployments NAME} shows the others. */
+    private static final int WARNINGS_MAX = 5;
 
     private final Console console;
     private final Signals signals;
@@ -92,6 +97,7 @@ public final class RolloutMonitor {
         if (detaches && !report.finished()) {
             return;
         }
+        noteWarnings(report);
         noteAbsent(report);
         DeploymentText.otherVersions(report).forEach(line -> console.note("banyan: " + line));
         if (!report.succeeded()) {
@@ -193,6 +199,18 @@ public final class RolloutMonitor {
         } else {
             console.print(line);
         }
+    }
+
+    /** Prints what members report although they run the version, once for all that report the same. */
+    private void noteWarnings(DeploymentReport report) {
+        report.in(MemberState.CURRENT).stream()
+                .filter(member -> !member.detail().isEmpty())
+                .collect(Collectors.groupingBy(Member::detail, LinkedHashMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .limit(WARNINGS_MAX)
+                .forEach(warning -> console.note(
+                        "banyan: on " + DeploymentText.names(warning.getValue()) + ", " + warning.getKey()));
     }
 
     private void noteAbsent(DeploymentReport report) {

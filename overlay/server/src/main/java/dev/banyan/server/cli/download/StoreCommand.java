@@ -1,11 +1,17 @@
 package dev.banyan.server.cli.download;
 
+import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.cache.ContentCache.Item;
 import dev.banyan.overlay.fetch.origin.core.HttpUrl;
 import dev.banyan.overlay.fetch.origin.core.SharingRules;
+import dev.banyan.overlay.storage.PruneReport;
+import dev.banyan.server.admin.json.StorageReport;
+import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.PruneRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.text.Table;
@@ -15,21 +21,27 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code banyan store}: inspects the download cache on disk, without calling the node. */
+/** {@code banyan store}: shows and frees the disk space of a node, and inspects its download cache on disk. */
 @Command(
         name = "store",
         description = {
-            "Inspect and manage the download cache.",
+            "Show and free disk space, and manage the cache.",
             "The cache (banyan.origin.directory) contains files and image layers downloaded from"
                     + " origins. When it reaches banyan.origin.limit, the least recently used entries are evicted."
-                    + " The node does not have to be running."
+                    + " 'list', 'verify' and 'remove' concern only the cache, and do not need a running node."
         },
-        footer = {"banyan store list", "banyan store remove https://example.org/model.bin"})
+        footer = {
+            "banyan store usage",
+            "banyan store prune --dry-run",
+            "banyan store list",
+            "banyan store remove https://example.org/model.bin"
+        })
 public final class StoreCommand {
     private final Console console;
 
@@ -52,6 +64,87 @@ public final class StoreCommand {
         return node.store()
                 .orElseThrow(() -> new CommandFailedException(
                         "this node has no cache; set banyan.origin.directory or banyan.state-directory"));
+    }
+
+    @Command(
+            name = "usage",
+            description = {
+                "Show the disk usage by kind and name.",
+                "Evictable space is freed automatically when new content needs it. A layer that several images share counts once."
+                        + " The exit code is 1 if a member does not respond."
+            },
+            footer = {"banyan store usage", "banyan store usage --all", "banyan store usage --where role=web"})
+    void usage(
+            @Option(names = "--all", description = "Ask all members of the group.") boolean all,
+            @Option(names = "--where", paramLabel = "SELECTOR", description = "Ask the members whose labels match.")
+                    @Nullable
+                    String where,
+            @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
+        StorageReport report =
+                node.client().storage().usage(all, Optional.ofNullable(where).map(StoreCommand::selector));
+        if (json) {
+            console.printJson(report);
+        } else if (all || where != null) {
+            StorageText.of(report.members(), console.resultColumns()).forEach(console::print);
+        } else {
+            report.members()
+                    .values()
+                    .forEach(usage ->
+                            StorageText.of(usage, console.resultColumns()).forEach(console::print));
+        }
+        if (!report.unreported().isEmpty()) {
+            throw new CommandFailedException("no report from " + Format.names(report.unreported())
+                    + ": not responding, or running an earlier release");
+        }
+    }
+
+    private static Selector selector(String text) {
+        try {
+            return Selector.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailedException("--where: " + e.getMessage(), ExitCode.USAGE);
+        }
+    }
+
+    @Command(
+            name = "prune",
+            description = {
+                "Delete unneeded content on this node.",
+                "Keeps current versions, their rollback targets, retained versions and images, received files and shared paths. It also keeps a"
+                        + " version that a process uses, but only root sees the processes of other users."
+            },
+            footer = {"banyan store prune --dry-run", "banyan store prune --kind cache,sent"})
+    void prune(
+            @Option(
+                            names = "--kind",
+                            paramLabel = "KIND",
+                            split = ",",
+                            description =
+                                    "What to delete: version, image, partial, sent, cache, or unshared for the files that applications"
+                                            + " wrote into pruned versions (default: version,image,partial).")
+                    @Nullable
+                    List<String> kinds,
+            @Option(names = "--dry-run", description = "Only list what would be deleted.") boolean dryRun,
+            @Option(names = "--json", description = "Print the result as one JSON object.") boolean json) {
+        PruneRequest request = new PruneRequest(Optional.ofNullable(kinds), dryRun);
+        try {
+            request.selected();
+        } catch (BadRequestException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), ExitCode.USAGE);
+        }
+        PruneReport report = node.client().storage().prune(request);
+        if (json) {
+            console.printJson(report);
+        } else {
+            StorageText.of(report, console.resultColumns()).forEach(console::print);
+        }
+        if (!report.failures().isEmpty()) {
+            throw new CommandFailedException(report.failures().get(0)
+                    + (report.failures().size() > 1
+                            ? ", and " + (report.failures().size() - 1) + " more"
+                            : "")
+                    + "; delete it as its owner");
+        }
     }
 
     @Command(
@@ -81,6 +174,7 @@ public final class StoreCommand {
                 item.key().equals(item.name()) ? "" : item.key())));
         if (items.isEmpty()) {
             console.print("the cache is empty");
+            console.note("banyan: 'banyan store usage" + node.typed() + "' shows versions, images and other content");
         } else {
             table.lines(console.resultColumns()).forEach(console::print);
         }

@@ -68,7 +68,19 @@ public final class StatusText {
                 status.transfersRunning() + " running, " + status.transfersKept() + " retained for late joiners"
                         + failed(status.transferEnds()));
         text.fetched(status.fetched());
+        text.disks(status.resources());
         return Columns.lines(Columns.left(2), text.lines);
+    }
+
+    private void disks(NodeStatus.@Nullable Resources resources) {
+        for (NodeStatus.Disk disk : resources == null ? List.<NodeStatus.Disk>of() : resources.disks()) {
+            if (disk.reserveBytes() != null && disk.freeBytes() < disk.reserveBytes()) {
+                line(
+                        "disk",
+                        "FULL: " + disk.directory() + " has " + Format.bytes(disk.freeBytes())
+                                + " free; see 'banyan store usage'");
+            }
+        }
     }
 
     private void fetched(NodeStatus.@Nullable Fetched fetched) {

@@ -15,9 +15,14 @@ public final class RegistryQuery {
 
     /** Returns the registry that the client names. */
     public static Optional<String> namespace(HttpExchange exchange) {
+        return value(exchange, "ns");
+    }
+
+    /** Returns the first value of a parameter, decoded. */
+    public static Optional<String> value(HttpExchange exchange, String name) {
         return parameters(exchange)
-                .filter(parameter -> parameter.startsWith(NAMESPACE))
-                .map(parameter -> URLDecoder.decode(parameter.substring(NAMESPACE.length()), StandardCharsets.UTF_8))
+                .filter(parameter -> parameter.startsWith(name + "="))
+                .map(parameter -> URLDecoder.decode(parameter.substring(name.length() + 1), StandardCharsets.UTF_8))
                 .findFirst();
     }
 

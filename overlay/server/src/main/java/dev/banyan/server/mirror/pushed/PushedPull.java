@@ -9,6 +9,7 @@ import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.ErrorResponse;
 import dev.banyan.server.mirror.oci.ManifestTypes;
 import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -43,6 +44,15 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
         };
     }
 
+    /** Responds with 503 and returns true if a blob that was not found may belong to an image that is being repaired. */
+    boolean awaitsRepair() throws IOException {
+        return path.kind().equals(RegistryPath.BLOBS)
+                && images.stream()
+                        .anyMatch(image ->
+                                image.hasArrived() && !image.isComplete().getAsBoolean())
+                && unavailable("this member's copy of an image is incomplete, and is being replaced");
+    }
+
     private boolean isNamed(ServedImage image) {
         return path.reference().equals(path.hasDigest() ? image.digest() : image.tag());
     }
@@ -54,6 +64,9 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
                 String digest = path.hasDigest() ? path.reference().toLowerCase(Locale.ROOT) : image.digest();
                 Path file = image.layout().get().resolve("blobs").resolve(digest.replace(':', '/'));
                 if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                    if (isNamed(image) && !image.isComplete().getAsBoolean()) {
+                        return damaged(image);
+                    }
                     return path.kind().equals(RegistryPath.BLOBS)
                             ? blob(image, digest, file)
                             : manifest(image, digest, file);
@@ -153,8 +166,27 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
         if (images.isEmpty() || !path.reference().equals("list")) {
             return false;
         }
-        List<String> tags =
-                images.stream().map(ServedImage::tag).distinct().sorted().toList();
+        Optional<String> count = RegistryQuery.value(exchange, "n");
+        if (count.filter(text -> !text.matches("[0-9]{1,9}")).isPresent()) {
+            ErrorResponse.send(exchange, Status.BAD_REQUEST, "PAGINATION_NUMBER_INVALID", "n must be a number of tags");
+            return true;
+        }
+        String last = RegistryQuery.value(exchange, "last").orElse("");
+        List<String> rest = images.stream()
+                .map(ServedImage::tag)
+                .distinct()
+                .filter(tag -> tag.compareTo(last) > 0)
+                .sorted()
+                .toList();
+        List<String> tags = rest.subList(
+                0, Math.min(rest.size(), count.map(Integer::parseInt).orElse(rest.size())));
+        if (!tags.isEmpty() && tags.size() < rest.size()) {
+            exchange.responseHeaders()
+                    .set(
+                            "Link",
+                            "<" + path + "?n=" + tags.size() + "&last=" + tags.get(tags.size() - 1)
+                                    + ">; rel=\"next\"");
+        }
         exchange.responseHeaders().set("Content-Type", "application/json");
         exchange.respond(Status.OK, JSON.writeValueAsBytes(Map.of("name", path.name(), TAGS, tags)));
         return true;

@@ -55,12 +55,15 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
             exchange.respond(Status.OK, 0);
             return true;
         }
-        if (path.isPresent() && !pull(exchange, "localhost", path.get()).serve()) {
-            ErrorResponse.send(
-                    exchange,
-                    Status.NOT_FOUND,
-                    new PushedName(path.get().name(), path.get().reference())
-                            + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'");
+        PushedPull pull = path.map(known -> pull(exchange, "localhost", known)).orElse(null);
+        if (pull != null && !pull.serve() && !pull.awaitsRepair()) {
+            String message = new PushedName(pull.path().name(), pull.path().reference())
+                    + " has not been pushed to this member, and the request names no registry in banyan.mirror; see 'banyan image list'";
+            if (pull.images().isEmpty()) {
+                ErrorResponse.send(exchange, Status.NOT_FOUND, "NAME_UNKNOWN", message);
+            } else {
+                ErrorResponse.send(exchange, Status.NOT_FOUND, message);
+            }
         }
         return path.isPresent();
     }

@@ -10,6 +10,7 @@ import { PlaceView } from "./place.js";
 import { JournalView, LimitsView, StateView, TopicsView } from "./reports.js";
 import { Sender } from "./send.js";
 import { SitesView } from "./sites.js";
+import { StorageView } from "./storage.js";
 import { TransfersView } from "./transfers.js";
 import { TreeView } from "./tree.js";
 
@@ -78,7 +79,7 @@ function open({ readOnly }) {
     const sender = readOnly ? null : new Sender(at("drop"), () => report(showFiles()));
     const transfers = new TransfersView(sender?.element, readOnly, report);
     const deployments = new DeploymentsView(readOnly, report);
-    const views = [transfers, deployments, place, new TopicsView(), new StateView(report), new JournalView(), new LimitsView(readOnly)];
+    const views = [transfers, deployments, place, new TopicsView(), new StateView(report), new StorageView(report), new JournalView(), new LimitsView(readOnly)];
     let shown = transfers;
 
     const sites = new SitesView(at("sites"), (name) => select(name));

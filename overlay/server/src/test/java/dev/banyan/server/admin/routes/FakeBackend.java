@@ -34,9 +34,11 @@ import dev.banyan.overlay.state.core.Value;
 import dev.banyan.overlay.status.Bottleneck;
 import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.overlay.status.NodeStatus;
+import dev.banyan.overlay.storage.PruneReport;
 import dev.banyan.overlay.topic.TopicSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.ImageBackend;
+import dev.banyan.server.admin.StorageBackend;
 import dev.banyan.server.admin.TopicBackend;
 import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.BottleneckReport;
@@ -48,6 +50,7 @@ import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
 import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.StorageReport;
 import dev.banyan.server.admin.json.TopicReport;
 import dev.banyan.server.admin.json.TransferLinks;
 import dev.banyan.server.admin.json.TransferMembers;
@@ -188,14 +191,15 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
             new NodeStatus.Progress(
                     500, 3, 1.5, 900, 40, 1, Map.of("compression", 300L), Map.of("no previous version", 1L)),
             new NodeStatus.Resources(
-                    List.of(new NodeStatus.Disk("received", "/srv/received", 70, 100)),
+                    List.of(new NodeStatus.Disk("received", "/srv/received", 70, 100, 5L)),
                     2,
                     300,
                     1000,
                     6,
                     0.75,
                     new TreeMap<>(Map.of("node", 1_800_000_000L, "authority", 1_900_000_000L)),
-                    new TreeMap<>(Map.of("node", 1_700_000_000L, "authority", 1_600_000_000L))),
+                    new TreeMap<>(Map.of("node", 1_700_000_000L, "authority", 1_600_000_000L)),
+                    new TreeMap<>(Map.of("version", 30L))),
             new NodeStatus.Certificate("CN=node-1", "2027-01-01T12:00:00Z", 12, true, null, "1f", null, 0, null),
             "core",
             new TreeMap<>(Map.of("core", 1, "edge", 3)),
@@ -633,5 +637,16 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
                 (proxy, method, arguments) -> {
                     throw new OverlayException("there is no such image");
                 });
+    }
+
+    @Override
+    public StorageBackend storage() {
+        return (StorageBackend) Proxy.newProxyInstance(
+                StorageBackend.class.getClassLoader(),
+                new Class<?>[] {StorageBackend.class},
+                (proxy, method, arguments) -> CompletableFuture.completedStage(
+                        method.getName().equals("prune")
+                                ? new PruneReport(true, 0, 0, List.of(), List.of())
+                                : new StorageReport(new TreeMap<>(), List.of())));
     }
 }

@@ -32,7 +32,7 @@ class MetricsPageTest {
             new Section("Transfers and downloads", "banyan_(transfer|fetched).*"),
             new Section("Deployments", "banyan_deployment_.*"),
             new Section("Topics", "banyan_(topics|stream|publishers|subscriptions|demotions|slow).*"),
-            new Section("Resources", "banyan_(disk|buffer|event_loop|pause).*"),
+            new Section("Resources", "banyan_(disk|stored|buffer|event_loop|pause).*"),
             new Section("JVM and process", "(jvm|process)_.*"));
 
     private static final String INTRODUCTION = """

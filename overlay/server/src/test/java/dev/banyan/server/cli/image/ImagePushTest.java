@@ -327,6 +327,67 @@ class ImagePushTest {
                 .contains(digest);
     }
 
+    private static byte[] noise(int seed) {
+        byte[] layer = new byte[3 << 20];
+        new Random(seed).nextBytes(layer);
+        return layer;
+    }
+
+    private static Run pushLayers(String name, byte[]... layers) throws IOException {
+        return push(
+                "issuer",
+                TestArchive.oci(List.of(name), layers).writeDirectory(root.resolve(name.replace(':', '-'))),
+                "--where",
+                "role=web");
+    }
+
+    @Test
+    void repositoriesShareALayerOnTheWireAndOnDisk() throws Exception {
+        byte[] layer = noise(2);
+        String blob = "blobs/sha256/" + Sha256.hex(layer);
+        pushLayers("cart:1", layer, TestArchive.json("cart")).succeeds();
+
+        assertThat(json(pushLayers("orders:1", layer, TestArchive.json("orders")))
+                        .at("/savings/reuseBytes")
+                        .asLong())
+                .isGreaterThan(layer.length * 9L / 10);
+        assertThat(Files.isSameFile(
+                        stored("cart").get(0).resolve(blob),
+                        stored("orders").get(0).resolve(blob)))
+                .isTrue();
+
+        nodes.at("issuer", "image", "remove", "cart", "--all-tags").succeeds();
+        await().until(() -> stored("cart").isEmpty());
+        assertThat(get(WEB, "orders/blobs/" + Sha256.of(layer)).body()).isEqualTo(layer);
+        assertThat(get(WEB, "cart/blobs/" + Sha256.of(layer)).body()).asString().contains("NAME_UNKNOWN");
+    }
+
+    @Test
+    void aDeletedLayerIsRepairedAndNeverReportedAsUnknown() throws Exception {
+        byte[] layer = noise(3);
+        pushLayers("healed:1", layer).succeeds();
+        Files.delete(stored("healed").get(0).resolve("blobs/sha256/" + Sha256.hex(layer)));
+
+        HttpResponse<byte[]> response =
+                await().until(() -> get(WEB, "healed/blobs/" + Sha256.of(layer)), one -> one.statusCode() != 503);
+
+        assertThat(response.body()).isEqualTo(layer);
+    }
+
+    @Test
+    void listsTagsInPages() throws Exception {
+        push("issuer", "paged:a,paged:b,paged:c", "1").succeeds();
+
+        HttpResponse<byte[]> first = get(WEB, "paged/tags/list?n=2");
+        HttpResponse<byte[]> second = get(WEB, "paged/tags/list?n=2&last=b");
+
+        assertThat(first.body()).asString().contains("[\"a\",\"b\"]");
+        assertThat(first.headers().firstValue("Link")).contains("</v2/paged/tags/list?n=2&last=b>; rel=\"next\"");
+        assertThat(second.body()).asString().contains("[\"c\"]");
+        assertThat(second.headers().firstValue("Link")).isEmpty();
+        assertThat(get(WEB, "paged/tags/list?n=x").statusCode()).isEqualTo(400);
+    }
+
     @Test
     void reportsTheBytesThatMembersSaved() throws Exception {
         byte[] layer = new byte[2 << 20];

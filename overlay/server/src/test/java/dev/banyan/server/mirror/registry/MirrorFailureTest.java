@@ -16,6 +16,7 @@ import dev.banyan.overlay.fetch.Bundles;
 import dev.banyan.overlay.fetch.FetchResources;
 import dev.banyan.overlay.fetch.origin.OriginContent;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
+import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.server.http.HttpExchange;
 import dev.banyan.server.http.HttpHandler;
 import dev.banyan.server.http.HttpLimits;
@@ -74,7 +75,7 @@ class MirrorFailureTest {
     private static final String BLOB = "/v2/app/blobs/" + Sha256.of(LAYER);
 
     private final HttpServer servers = new HttpServer("registry", new HttpLimits(64, 8, 8192, SOON, SOON, SOON));
-    private FetchResources origins = new FetchResources(OriginSettings.defaults(), "test");
+    private FetchResources origins = new FetchResources(OriginSettings.defaults(), "test", DiskBudget.plain());
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private final int port = FreePorts.next();
 
@@ -328,8 +329,8 @@ class MirrorFailureTest {
         Config config = ConfigFactory.parseString("banyan.origin.first-byte-timeout = 2100ms")
                 .withFallback(ConfigFactory.defaultReference());
         origins.close();
-        origins =
-                new FetchResources(OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()), "test");
+        origins = new FetchResources(
+                OriginSettings.from(Section.at(config, "banyan.origin"), Optional.empty()), "test", DiskBudget.plain());
         start("http://" + registryAddress, false);
         for (int i = 0; i < 3; i++) {
             assertThat(ask("GET", "/v2/app/manifests/v1").statusCode()).isEqualTo(503);

@@ -1,4 +1,4 @@
-package dev.banyan.overlay.bulk.disk;
+package dev.banyan.overlay.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,13 @@
+package dev.banyan.server.admin.json;
+
+import dev.banyan.overlay.storage.StorageUsage;
+import java.util.List;
+import java.util.SortedMap;
+
+/**
+ * The response of {@code GET /v1/storage}.
+ *
+ * @param members by name
+ * @param unreported the members that have not responded, or run an earlier release
+ */
+public record StorageReport(SortedMap<String, StorageUsage> members, List<String> unreported) {}

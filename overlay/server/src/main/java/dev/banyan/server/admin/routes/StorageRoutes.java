@@ -1,0 +1,51 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.request.PruneRequest;
+import dev.banyan.server.admin.request.RequestReader;
+import dev.banyan.server.admin.request.RequestValues;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.Route;
+
+/** Handles the requests about disk space. Their responses are deferred, because they walk all files. */
+final class StorageRoutes extends AllDirectives {
+    static final List<String> PARAMETERS = List.of("all", RequestValues.WHERE);
+
+    private final AdminBackend backend;
+    private final DeferredResponses deferred;
+    private final OpenStreams streams;
+
+    StorageRoutes(AdminBackend backend, DeferredResponses deferred, OpenStreams streams) {
+        this.backend = backend;
+        this.deferred = deferred;
+        this.streams = streams;
+    }
+
+    Route usage(Map<String, List<String>> parameters) {
+        Optional<Selector> selector = RequestValues.selector(parameters);
+        boolean isAll = Boolean.parseBoolean(new QueryParameters(parameters).choice("all", "false", "true"));
+        return later(() -> isAll || selector.isPresent()
+                ? backend.storage().ofMembers(selector)
+                : backend.storage().own());
+    }
+
+    Route prune(byte[] body) {
+        PruneRequest request = RequestReader.read(body, PruneRequest.class);
+        Set<StorageKind> kinds = request.selected();
+        return later(() -> backend.storage().prune(kinds, request.dryRun()));
+    }
+
+    private Route later(Supplier<CompletionStage<?>> report) {
+        return streams.ifBelowLimit(() -> withoutRequestTimeout(
+                () -> completeWithFuture(deferred.of(report.get(), StatusCodes.OK, ErrorResponses::ofFailure))));
+    }
+}

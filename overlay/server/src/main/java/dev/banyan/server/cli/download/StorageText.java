@@ -1,0 +1,104 @@
+package dev.banyan.server.cli.download;
+
+import dev.banyan.overlay.storage.PruneReport;
+import dev.banyan.overlay.storage.StorageUsage;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.cli.text.Table;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+
+/** Formats the results of {@code banyan store usage} and {@code prune}. */
+final class StorageText {
+    private static final int ENTRIES_MAX = 30;
+
+    private StorageText() {}
+
+    /** One node: its entries, its total and its disks. */
+    static List<String> of(StorageUsage usage, int width) {
+        List<String> lines =
+                new ArrayList<>(entries(usage.abbreviated(ENTRIES_MAX).entries(), width));
+        lines.add("total " + Format.bytes(usage.bytes())
+                + (usage.limitBytes() == 0 ? "" : "; content is limited to " + Format.bytes(usage.limitBytes())));
+        usage.disks()
+                .forEach(disk -> lines.add(
+                        "disk of " + printable(disk.directory()) + ": " + Format.bytes(disk.freeBytes()) + " of "
+                                + Format.bytes(disk.sizeBytes()) + " free, reserve " + Format.bytes(disk.reserveBytes())
+                                + (isFull(disk) ? "; FULL" : "")));
+        return lines;
+    }
+
+    /** Several members: a row for each, the fullest first, and their entries summed. */
+    static List<String> of(SortedMap<String, StorageUsage> members, int width) {
+        Table table = new Table()
+                .name("member")
+                .figure("used", 0)
+                .figure("evictable", 1)
+                .figure("free", 0)
+                .text("", 0);
+        members.entrySet().stream()
+                .sorted(Comparator.comparingLong(
+                        member -> freeBytes(member.getValue()).orElse(Long.MAX_VALUE)))
+                .forEach(member -> {
+                    StorageUsage usage = member.getValue();
+                    table.row(List.of(
+                            printable(member.getKey()),
+                            Format.bytes(usage.bytes()),
+                            Format.bytes(usage.entries().stream()
+                                    .mapToLong(StorageUsage.Entry::evictableBytes)
+                                    .sum()),
+                            freeBytes(usage).stream()
+                                    .mapToObj(Format::bytes)
+                                    .findAny()
+                                    .orElse(""),
+                            usage.disks().stream().anyMatch(StorageText::isFull) ? "FULL" : ""));
+                });
+        List<String> lines = new ArrayList<>(table.lines(width));
+        lines.add("");
+        lines.addAll(entries(
+                StorageUsage.sum(members.values()).abbreviated(ENTRIES_MAX).entries(), width));
+        return lines;
+    }
+
+    private static boolean isFull(StorageUsage.Disk disk) {
+        return disk.freeBytes() < disk.reserveBytes();
+    }
+
+    private static OptionalLong freeBytes(StorageUsage usage) {
+        return usage.disks().stream().mapToLong(StorageUsage.Disk::freeBytes).min();
+    }
+
+    private static List<String> entries(List<StorageUsage.Entry> entries, int width) {
+        Table table = new Table()
+                .text("kind", 0)
+                .name("name")
+                .figure("items", 2)
+                .figure("size", 0)
+                .figure("evictable", 1);
+        entries.forEach(entry -> table.row(List.of(
+                printable(entry.kind()),
+                entry.name().equals(StorageUsage.OTHERS) ? "(others)" : printable(entry.name()),
+                String.valueOf(entry.count()),
+                Format.bytes(entry.bytes()),
+                entry.evictableBytes() == 0 ? "" : Format.bytes(entry.evictableBytes()))));
+        return entries.isEmpty() ? List.of() : table.lines(width);
+    }
+
+    static List<String> of(PruneReport report, int width) {
+        Table table = new Table().text("kind", 0).name("path").figure("frees", 0);
+        report.removed()
+                .forEach(item ->
+                        table.row(List.of(item.kind(), printable(item.path()), Format.bytes(item.freedBytes()))));
+        List<String> lines = new ArrayList<>(report.removed().isEmpty() ? List.of() : table.lines(width));
+        lines.add((report.dryRun() ? "would remove " : "removed ") + Format.count(report.count(), "item", "items")
+                + ", " + Format.bytes(report.freedBytes()));
+        return lines;
+    }
+
+    /** Other members and senders choose these texts. */
+    private static String printable(String text) {
+        return text.replaceAll("\\p{Cc}", " ");
+    }
+}

@@ -1,0 +1,47 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.storage.PruneReport;
+import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.server.admin.StorageBackend;
+import dev.banyan.server.admin.json.StorageReport;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
+
+/** Executes the admin API's requests about disk space. Thread-safe. */
+record NodeDisks(OverlayNode node, GroupMember group) implements StorageBackend {
+    private static final int ENTRIES_MAX = 1000;
+
+    @Override
+    public CompletionStage<StorageReport> own() {
+        return CompletableFuture.supplyAsync(
+                () -> new StorageReport(
+                        new TreeMap<>(Map.of(node.name(), node.storage().usage().abbreviated(ENTRIES_MAX))), List.of()),
+                Callbacks.POOL);
+    }
+
+    @Override
+    public CompletionStage<StorageReport> ofMembers(Optional<Selector> selector) {
+        return group.storageSurvey()
+                .ask(selector)
+                .thenApply(answers -> new StorageReport(
+                        answers.byMember(),
+                        Stream.concat(answers.silent().stream(), answers.without().stream())
+                                .sorted()
+                                .toList()));
+    }
+
+    @Override
+    public CompletionStage<PruneReport> prune(Set<StorageKind> kinds, boolean dryRun) {
+        return CompletableFuture.supplyAsync(() -> node.storage().budget().prune(kinds, dryRun), Callbacks.POOL);
+    }
+}

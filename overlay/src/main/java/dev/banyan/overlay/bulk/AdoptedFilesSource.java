@@ -1,0 +1,145 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.DirectoryCopy;
+import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.bulk.transfer.TransferKind;
+import dev.banyan.overlay.link.pacing.Alarm;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.stream.IntStream;
+
+/**
+ * Supplies the chunks of a directory's files that the node has stored elsewhere, such as the base layer of another image. It lets only the manifest
+ * arrive, has the copy adopt files, and verifies their chunks in place. It then claims disk space for the rest.
+ */
+final class AdoptedFilesSource extends InPlaceSource {
+    /** Well below the default of {@code compare-patience}. */
+    private static final long RENEWAL_NANOS = 500_000_000;
+
+    private enum Stage {
+        IDLE,
+        AWAITING_MANIFEST,
+        WORKING,
+        CHECKING,
+        OVER
+    }
+
+    private final Alarm renewal;
+    private Stage stage = Stage.IDLE;
+    private Runnable afterWork = () -> {};
+
+    AdoptedFilesSource(TransferParts parts, Recovery recovery) {
+        super(parts, recovery);
+        this.renewal = new Alarm(parts.wiring().loop(), parts.wiring().nanoClock(), this::renew);
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        DirectoryCopy tree = copy.directory().filter(DirectoryCopy::adoptsFiles).orElse(null);
+        if (tree == null || copy.existing().isPresent() || stage != Stage.IDLE) {
+            return false;
+        }
+        stage = Stage.AWAITING_MANIFEST;
+        renew();
+        tree.manifestKnown().thenRun(() -> parts.driver().execute(() -> adopt(copy, tree)));
+        return true;
+    }
+
+    /** Hashing a large layer takes longer than the core waits without progress. */
+    private void renew() {
+        if (!isCancelled() && (stage == Stage.AWAITING_MANIFEST || stage == Stage.WORKING)) {
+            holdBackContents();
+            renewal.at(parts.wiring().nanoClock().getAsLong() + RENEWAL_NANOS);
+        }
+    }
+
+    private void holdBackContents() {
+        TransferHeader header = recovery.header();
+        long manifestBytes = TransferKind.Directory.of(header).directory().manifestBytes();
+        recovery.holdBack(recovery.lacking((int) ((manifestBytes - 1) / header.chunkBytes()) + 1, header.chunkCount()));
+    }
+
+    private void adopt(IncomingFile copy, DirectoryCopy tree) {
+        if (isCancelled() || stage != Stage.AWAITING_MANIFEST) {
+            return;
+        }
+        stage = Stage.WORKING;
+        parts.disk()
+                .run(
+                        () -> {
+                            try {
+                                return tree.adoptFiles(copy::requireRoom);
+                            } catch (IOException e) {
+                                throw StoreException.of("prepare", copy.target(), e);
+                            }
+                        },
+                        chunks -> worked(() -> check(chunks)),
+                        failure -> worked(() -> fail(failure)));
+    }
+
+    private void worked(Runnable next) {
+        renewal.cancel();
+        boolean isFinished = stage == Stage.OVER;
+        stage = Stage.OVER;
+        if (isFinished) {
+            afterWork.run();
+        } else if (!isCancelled()) {
+            next.run();
+        }
+    }
+
+    private void check(BitSet chunks) {
+        stage = Stage.CHECKING;
+        chunks.and(recovery.lacking(0, recovery.header().chunkCount()));
+        addCandidates(chunks);
+        if (!chunks.isEmpty()) {
+            int pageCount = recovery.header().pageOf(chunks.length() - 1) + 1;
+            IntStream.range(0, pageCount).filter(parts.pages()::has).forEach(this::release);
+            holdBackContents();
+            recovery.tell((core, now) -> core.pagesWanted(now, pageCount));
+        }
+        checkNext();
+    }
+
+    @Override
+    void checked(int count, BitSet valid) {
+        recovery.found(valid);
+    }
+
+    @Override
+    void caughtUp() {
+        if (stage != Stage.CHECKING || awaitsPages()) {
+            return;
+        }
+        stage = Stage.OVER;
+        long bytes = recovery.bytesOf(recovery.lacking(0, recovery.header().chunkCount()));
+        parts.disk()
+                .run(
+                        () -> {
+                            parts.file().open().requireRoom(bytes);
+                            return true;
+                        },
+                        granted -> recovery.tryNextSource(),
+                        this::fail);
+    }
+
+    private void fail(StoreException failure) {
+        recovery.holdBack(new BitSet());
+        recovery.failed(failure);
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        boolean isWorking = stage == Stage.WORKING;
+        stage = Stage.OVER;
+        dropCandidates();
+        if (isWorking) {
+            afterWork = action;
+        } else {
+            renewal.cancel();
+            action.run();
+        }
+    }
+}

@@ -1,0 +1,98 @@
+package dev.banyan.overlay.bulk;
+
+import dev.banyan.overlay.bulk.disk.IncomingFile;
+import dev.banyan.overlay.bulk.disk.Positional;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Looks for an incoming file among the node's stored files of the same length, whatever their names. It supplies no chunk itself: a file that matches
+ * the first digest page becomes the previous version for {@link DeltaSource}. On the transfer's event loop.
+ */
+final class SameFileSource implements ChunkSource {
+    private static final Logger LOG = LoggerFactory.getLogger(SameFileSource.class);
+
+    private final TransferParts parts;
+    private final Recovery recovery;
+    private final TransferHeader header;
+
+    /** Not empty while they wait for the first page. */
+    private List<Path> candidates = List.of();
+
+    private boolean stopped;
+
+    SameFileSource(TransferParts parts, Recovery recovery) {
+        this.parts = parts;
+        this.recovery = recovery;
+        this.header = parts.driver().header();
+    }
+
+    @Override
+    public boolean begin(IncomingFile copy) {
+        if (stopped || recovery.hasFoundAny() || copy.sameLength().isEmpty()) {
+            return false;
+        }
+        candidates = copy.sameLength();
+        recovery.holdBack(recovery.lacking(0, header.chunkCount()));
+        recovery.tell((core, now) -> core.pagesWanted(now, 1));
+        pageCame(0);
+        return true;
+    }
+
+    @Override
+    public void pageCame(int page) {
+        if (stopped || candidates.isEmpty() || !parts.pages().has(0)) {
+            return;
+        }
+        List<Path> files = candidates;
+        candidates = List.of();
+        Pages pages = parts.pages().snapshot();
+        parts.disk()
+                .run(
+                        () -> {
+                            files.stream()
+                                    .filter(file -> matches(file, pages))
+                                    .findFirst()
+                                    .ifPresent(parts.file().open()::reuse);
+                            return true;
+                        },
+                        done -> recovery.tryNextSource(),
+                        recovery::failed);
+    }
+
+    /** Compares the first and the last chunk of the page, because many files begin alike. On the disk pool. */
+    private boolean matches(Path file, Pages pages) {
+        ByteBuf chunk = Unpooled.buffer(header.chunkBytes());
+        try (FileChannel channel = FileChannel.open(file, LinkOption.NOFOLLOW_LINKS)) {
+            for (int index : new int[] {0, header.pageChunks(0) - 1}) {
+                Positional.read(channel, header.chunkOffset(index), header.chunkLength(index), chunk.clear());
+                if (!pages.isRight(index, chunk)) {
+                    return false;
+                }
+            }
+            return true;
+        } catch (IOException e) {
+            LOG.debug("cannot compare {} with {}", file, header.fileName(), e);
+            return false;
+        }
+    }
+
+    @Override
+    public void finish(Runnable action) {
+        stopped = true;
+        action.run();
+    }
+
+    @Override
+    public void cancel() {
+        stopped = true;
+    }
+}

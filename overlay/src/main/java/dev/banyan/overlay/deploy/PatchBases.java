@@ -1,0 +1,137 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.deploy.core.Content;
+import dev.banyan.overlay.deploy.core.SupplyPlan;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.release.VersionSupply;
+import dev.banyan.overlay.release.core.VersionId;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downloads the version that the members have, if this deployer lacks it, so that it can send the next one as a patch. A new build machine thus costs one
+ * download instead of a whole copy for every member. Thread-safe; no method blocks.
+ */
+final class PatchBases {
+    private static final Logger LOG = LoggerFactory.getLogger(PatchBases.class);
+
+    /** For the root to find a holder, and for its transfer to be announced. */
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
+
+    /** A holder with a slow uplink must not delay a deployment for longer. */
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
+
+    /** At most one for each command in progress. */
+    private record Download(
+            DeployMessages.Want want, CompletableFuture<Boolean> started, CompletableFuture<Boolean> ended) {}
+
+    private final DeployContext context;
+    private final RootRequests root;
+    private final ContentSupply supply;
+    private final boolean isEnabled;
+
+    /** By name. */
+    private final Map<String, Download> downloads = new ConcurrentHashMap<>();
+
+    PatchBases(DeployContext context, RootRequests root, ContentSupply supply, boolean isEnabled) {
+        this.context = context;
+        this.root = root;
+        this.supply = supply;
+        this.isEnabled = isEnabled;
+    }
+
+    /** Completes when this node has the base of a new version, or will do without it. Never fails. */
+    CompletableFuture<?> obtain(DeployMessages.Want base, Content next) {
+        // Only a receive directory accepts transfers.
+        if (!isEnabled
+                || context.storage().directory().isEmpty()
+                || base.content().digest().isEmpty()
+                || base.content().version().equals(next.version())
+                || Math.min(base.content().streamBytes(), next.streamBytes()) < TransferHeader.REUSE_BYTES_MIN) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return CompletableFuture.supplyAsync(() -> lacks(base), Callbacks.POOL)
+                .thenCompose(lacks -> lacks
+                        ? supply.locate(base)
+                                .thenApply(members -> members.values().stream().anyMatch(SupplyPlan.Holding::holds))
+                        : CompletableFuture.completedFuture(false))
+                .thenCompose(isHeld -> isHeld ? download(base) : CompletableFuture.completedFuture(false))
+                .exceptionally(failure -> {
+                    LOG.debug("cannot download the base of {}", base.name(), failure);
+                    return false;
+                });
+    }
+
+    /** A target downloads the base by itself. A base is not worth an eviction. */
+    private boolean lacks(DeployMessages.Want base) {
+        try {
+            DeployedName versions = context.versionsOf(base.name()).orElseThrow();
+            return !Set.of(SupplyPlan.Need.LACKING, SupplyPlan.Need.RECEIVING).contains(supply.need(base))
+                    && !versions.holds(DeployedName.idOf(base.content()))
+                    && context.storage().directories().budget().spareBytes(versions.path())
+                            > base.content().streamBytes();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private CompletableFuture<Boolean> download(DeployMessages.Want base) {
+        Download download = new Download(base, new CompletableFuture<>(), new CompletableFuture<>());
+        Download earlier = downloads.putIfAbsent(base.name(), download);
+        if (earlier != null) {
+            return earlier.ended();
+        }
+        LOG.info(
+                "downloading version {} of {} as the base of a patch",
+                VersionId.abbreviate(base.content().version()),
+                base.name());
+        root.content(base);
+        return download.started()
+                .completeOnTimeout(false, START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .thenCompose(isStarted -> download.ended()
+                        .completeOnTimeout(false, isStarted ? TIMEOUT.toMillis() : 0, TimeUnit.MILLISECONDS))
+                .whenComplete((result, failure) -> downloads.remove(base.name(), download));
+    }
+
+    /** Empty unless this node is downloading the version. */
+    Optional<SupplyPlan.Demand> demand(DeployMessages.Want want) {
+        return Optional.ofNullable(downloads.get(want.name()))
+                .filter(download -> download.want()
+                        .content()
+                        .version()
+                        .equals(want.content().version()))
+                .map(download -> new SupplyPlan.Demand(
+                        download.started().isDone() ? SupplyPlan.Need.RECEIVING : SupplyPlan.Need.LACKING, List.of()));
+    }
+
+    /** As {@link FollowerRunner#accept}. */
+    Optional<VersionSupply.Arrival> accept(TransferHeader header) {
+        return downloads.values().stream()
+                .filter(download -> DeployedName.announces(
+                        header, download.want().name(), download.want().content()))
+                .findFirst()
+                .filter(download -> download.started().complete(true))
+                .map(download -> new VersionSupply.Arrival() {
+                    @Override
+                    public Optional<String> contentId() {
+                        return Optional.of(download.want().content().digest());
+                    }
+
+                    @Override
+                    public void ended(Optional<String> failure) {
+                        download.ended().complete(failure.isEmpty());
+                    }
+                });
+    }
+}

@@ -1,0 +1,176 @@
+package dev.banyan.overlay.node;
+
+import dev.banyan.overlay.bulk.disk.DiskPool;
+import dev.banyan.overlay.deploy.DeploymentFile;
+import dev.banyan.overlay.deploy.DeploymentService;
+import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.config.NodeSettings;
+import dev.banyan.overlay.patch.PatchResources;
+import dev.banyan.overlay.release.store.Pruning;
+import dev.banyan.overlay.release.store.ReceivedArea;
+import dev.banyan.overlay.storage.ContentIndex;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.StorageKind;
+import dev.banyan.overlay.storage.StorageUsage;
+import dev.banyan.overlay.storage.StoredItem;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Connects a node's directories to its {@link DiskBudget}, maintains the reserve and the limit, and reports the usage. Thread-safe. */
+public final class NodeStorage {
+    /** The interval of {@link #maintain}. */
+    static final Duration MAINTENANCE_INTERVAL = Duration.ofMinutes(1);
+
+    private static final Logger LOG = LoggerFactory.getLogger(NodeStorage.class);
+
+    /** The usage in the metrics is measured at most this often, and for at most a hundredth of the time. */
+    private static final long MEASURE_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
+
+    private static final int REST_FACTOR = 100;
+    private static final String TOPICS = "topics";
+
+    private final NodeSettings settings;
+    private final Collection<GroupMember> groups;
+    private final DiskBudget budget;
+    private final Pruning pruning;
+    private final Set<Path> breached = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean isMeasuring = new AtomicBoolean();
+    private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private volatile SortedMap<String, Long> bytesByKind = new TreeMap<>();
+    private volatile long nextMeasureNanos = System.nanoTime();
+
+    /** @param groups a live view of the node's groups */
+    NodeStorage(NodeSettings settings, Collection<GroupMember> groups, DiskPool disk) {
+        this.settings = settings;
+        this.groups = groups;
+        this.budget = new DiskBudget(settings.storage());
+        this.pruning = new Pruning(
+                InstantSource.system(),
+                disk::offer,
+                layout -> DeploymentFile.pinnedIds(layout),
+                settings.storage().discarded());
+        budget.add(new ReceivedArea(this::versionDirectories, pruning));
+        budget.add(this::stateItems);
+    }
+
+    /** Admits what the node writes. */
+    public DiskBudget budget() {
+        return budget;
+    }
+
+    Pruning pruning() {
+        return pruning;
+    }
+
+    private Stream<Path> receiveDirectories() {
+        return Stream.concat(
+                settings.group().receiveDirectory().stream(),
+                groups.stream().flatMap(group -> group.receiveDirectory().stream()));
+    }
+
+    private List<Path> versionDirectories() {
+        Stream<Path> own = settings.stateDirectory().stream()
+                .flatMap(state ->
+                        ContentIndex.list(state.resolve(DeploymentService.OWN_STORES), Integer.MAX_VALUE).stream());
+        return normalized(Stream.concat(receiveDirectories(), own));
+    }
+
+    private List<Path> directories() {
+        return normalized(Stream.concat(
+                receiveDirectories(),
+                Stream.of(
+                                settings.stateDirectory(),
+                                settings.origin().directory(),
+                                settings.send().spool().directory())
+                        .flatMap(Optional::stream)));
+    }
+
+    private static List<Path> normalized(Stream<Path> paths) {
+        return paths.map(path -> path.toAbsolutePath().normalize()).distinct().toList();
+    }
+
+    /** What the other areas leave of the state directory. */
+    private List<StoredItem> stateItems() {
+        List<Path> others = directories();
+        return normalized(settings.stateDirectory().stream()).stream()
+                .flatMap(state -> ContentIndex.list(state, Integer.MAX_VALUE).stream())
+                .filter(path -> !path.endsWith(DeploymentService.OWN_STORES)
+                        && !path.endsWith(PatchResources.SENT_DIRECTORY)
+                        && others.stream().noneMatch(other -> other.startsWith(path)))
+                .map(path -> StoredItem.kept(
+                        path.endsWith(TOPICS) ? StorageKind.TOPICS : StorageKind.STATE, "", List.of(path)))
+                .toList();
+    }
+
+    /** Measures the usage now. Blocking. */
+    public StorageUsage usage() {
+        long startNanos = System.nanoTime();
+        StorageUsage usage = budget.usage(directories());
+        SortedMap<String, Long> sums = new TreeMap<>();
+        Stream.of(StorageKind.values()).forEach(kind -> sums.put(kind.text(), 0L));
+        usage.entries().forEach(entry -> sums.merge(entry.kind(), entry.bytes(), Long::sum));
+        bytesByKind = sums;
+        long endNanos = System.nanoTime();
+        nextMeasureNanos = endNanos + Math.max(MEASURE_EVERY_NANOS, REST_FACTOR * (endNanos - startNanos));
+        return usage;
+    }
+
+    /** As {@link #usage}, but without names if the node is in several groups, which must not learn each other's. */
+    StorageUsage usageForMembers() {
+        return groups.size() > 1 ? usage().abbreviated(0) : usage();
+    }
+
+    /** The last measured usage, by kind; empty before the first measurement. Starts a new one if that is due, and does not block. */
+    SortedMap<String, Long> recentUsage() {
+        if (System.nanoTime() - nextMeasureNanos >= 0) {
+            runAlone(isMeasuring, this::usage);
+        }
+        return bytesByKind;
+    }
+
+    /** Evicts content if other programs have taken the reserve or the limit has been lowered, and logs a full disk. Does not block. */
+    void maintain() {
+        runAlone(isMaintaining, () -> {
+            directories().forEach(this::restoreReserve);
+            budget.restoreLimit();
+        });
+    }
+
+    private void restoreReserve(Path directory) {
+        if (budget.restoreReserve(directory)) {
+            if (breached.remove(directory)) {
+                LOG.info("the disk of {} has room again", directory);
+            }
+        } else if (breached.add(directory)) {
+            LOG.warn(
+                    "the disk of {} is full: node {} serves what it has and can roll back, but stores nothing new; free some space, see 'banyan store usage'",
+                    directory,
+                    settings.name());
+        }
+    }
+
+    private static void runAlone(AtomicBoolean isRunning, Runnable task) {
+        if (isRunning.compareAndSet(false, true)) {
+            Callbacks.POOL.execute(() -> {
+                try {
+                    task.run();
+                } finally {
+                    isRunning.set(false);
+                }
+            });
+        }
+    }
+}

@@ -1,0 +1,21 @@
+package dev.banyan.overlay.storage;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** The data of one feature, as its directories show it now. Blocking; any thread. What cannot be read is omitted. */
+public interface StorageArea {
+    /** Lists the items. No file belongs to two of them, except through hard links. */
+    List<StoredItem> items();
+
+    /** Lists files that were stored with this SHA-256, given in hexadecimal digits. They may have changed since. */
+    default List<Path> withDigest(String hex) {
+        return List.of();
+    }
+
+    /** Lists files that were stored with one of these lengths, none of which is below {@link ContentIndex#FILE_BYTES_MIN}. */
+    default List<Path> withLength(Set<Long> lengths) {
+        return List.of();
+    }
+}
