@@ -52,7 +52,7 @@ public final class FaultInjector {
                 return;
             }
             List<Node> nodes = fault.nodes().stream().map(cluster.nodes()::get).toList();
-            // A node may refuse to start with a full disk, so that fault excludes those of its process.
+            // A full disk may restart its node, so that fault excludes those of its process.
             boolean exclusive = !fault.kind().isNetwork()
                     && fault.kind() != FaultKind.SLOW_LINK
                     && fault.kind() != FaultKind.CLOCK_JUMP;
@@ -93,7 +93,7 @@ public final class FaultInjector {
                         nodes.get(0).host(),
                         length,
                         SLOW_KILOBITS_PER_SECOND.get(random.nextInt(SLOW_KILOBITS_PER_SECOND.size())));
-            case DISK_FULL -> fillDisk(nodes.get(0), length);
+            case DISK_FULL -> fillDisk(nodes.get(0), length, random.nextBoolean());
             case CLOCK_JUMP ->
                 jumpClock(
                         nodes.get(0),
@@ -182,11 +182,19 @@ public final class FaultInjector {
         return kilobitsPerSecond + " kbit/s";
     }
 
-    private String fillDisk(Node node, Duration length) {
-        node.disk().fill();
+    private String fillDisk(Node node, Duration length, boolean restarts) {
+        if (restarts) {
+            long start = recorder.now();
+            node.kill();
+            node.disk().fill();
+            node.start();
+            recorder.add(start, "", new Incident.Fault(FaultKind.KILL, List.of(node.name()), "SIGKILL"));
+        } else {
+            node.disk().fill();
+        }
         hold(length);
         node.disk().free();
-        return "";
+        return restarts ? "the node starts on it" : "";
     }
 
     private String jumpClock(Node node, Duration length, Duration offset) throws IOException {
