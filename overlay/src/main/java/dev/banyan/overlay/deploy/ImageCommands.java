@@ -16,15 +16,14 @@ import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.OptionalInt;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -87,31 +86,22 @@ public final class ImageCommands {
     public CompletableFuture<Result> push(List<Source> sources, Options options) {
         return upToDate(options.selector()).thenCompose(replies -> {
             requireTargets(replies, options);
-            return context.thread()
-                    .call(Duration.ZERO, () -> storeAll(sources))
-                    .thenCompose(stored -> obtainBases(stored, options.selector())
-                            .thenCompose(done -> context.thread().call(Duration.ZERO, () -> record(stored, options))));
+            // Storing and recording are one task, so that no follower sees the images in between and deletes them.
+            return obtainBases(sources, options.selector())
+                    .thenCompose(done -> context.thread().call(Duration.ZERO, () -> record(sources, options)));
         });
     }
 
-    private Map<Source, Content> storeAll(List<Source> sources) {
-        Map<String, Content> distinct = new HashMap<>();
-        Map<Source, Content> stored = new LinkedHashMap<>();
-        sources.forEach(source -> stored.put(
-                source, distinct.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source))));
-        return stored;
-    }
-
     /** The base of an image is the last one of its repository, preferably for the same members. */
-    private CompletableFuture<?> obtainBases(Map<Source, Content> stored, String selector) {
+    private CompletableFuture<?> obtainBases(List<Source> sources, String selector) {
         List<CompletableFuture<?>> downloads = new ArrayList<>();
-        stored.forEach((source, content) -> {
+        sources.forEach(source -> {
             List<PushedImage> earlier = catalog().of(source.repository());
             String name = StoredImages.name(context.host().group(), source.repository());
             Stream.concat(earlier.stream().filter(image -> image.selector().equals(selector)), earlier.stream())
                     .findFirst()
-                    .ifPresent(base ->
-                            downloads.add(bases.obtain(DeployMessages.Want.ofImage(name, base.content()), content)));
+                    .filter(base -> !base.digest().equals(source.digest()))
+                    .ifPresent(base -> downloads.add(bases.obtain(DeployMessages.Want.ofImage(name, base.content()))));
         });
         return CompletableFuture.allOf(downloads.toArray(CompletableFuture<?>[]::new));
     }
@@ -144,7 +134,10 @@ public final class ImageCommands {
                 .collect(Collectors.joining(", "));
     }
 
-    private Result record(Map<Source, Content> stored, Options options) {
+    private Result record(List<Source> sources, Options options) {
+        Map<String, Content> stored = new HashMap<>();
+        Function<Source, Content> content =
+                source -> stored.computeIfAbsent(source.repository() + "@" + source.digest(), key -> store(source));
         ImageCatalog catalog = catalog();
         String selector = options.selector();
         PushedImage.Push push = new PushedImage.Push(
@@ -152,13 +145,13 @@ public final class ImageCommands {
                 CertificateNames.normalized(context.self()),
                 catalog.nextMillis(System.currentTimeMillis()),
                 selector);
-        List<PushedImage> added = stored.keySet().stream()
+        List<PushedImage> added = sources.stream()
                 .map(source -> new PushedImage(
                         push,
                         source.repository(),
                         source.tag(),
                         source.digest(),
-                        Objects.requireNonNull(stored.get(source)),
+                        content.apply(source),
                         options.pin() || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep().orElseGet(() -> catalog.keep(source.repository(), selector))))
                 .toList();

@@ -6,6 +6,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.bulk.disk.StoreException;
+import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.deploy.core.Assignment;
 import dev.banyan.overlay.deploy.core.Commands;
 import dev.banyan.overlay.deploy.core.Content;
@@ -276,11 +277,12 @@ final class OperatorCommands {
     private CompletableFuture<Build> withBase(DeploymentKey key, Build build) {
         return context.trusted(key)
                 .live()
+                .filter(head -> build.content().streamBytes() >= TransferHeader.REUSE_BYTES_MIN)
                 .flatMap(head -> (head.phase() == Progress.Phase.COMPLETE
                                 ? Optional.of(head.intent().desired())
                                 : head.lastStable())
                         .map(base -> DeployMessages.Want.ofDeployment(key.name(), base, head.id())))
-                .map(base -> bases.obtain(base, build.content()).thenApply(done -> build))
+                .map(base -> bases.obtain(base).thenApply(done -> build))
                 .orElseGet(() -> CompletableFuture.completedFuture(build));
     }
 

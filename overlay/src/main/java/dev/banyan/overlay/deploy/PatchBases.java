@@ -1,7 +1,6 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
-import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.release.VersionSupply;
@@ -52,13 +51,12 @@ final class PatchBases {
     }
 
     /** Completes when this node has the base of a new version, or will do without it. Never fails. */
-    CompletableFuture<?> obtain(DeployMessages.Want base, Content next) {
+    CompletableFuture<?> obtain(DeployMessages.Want base) {
         // Only a receive directory accepts transfers.
         if (!isEnabled
                 || context.storage().directory().isEmpty()
                 || base.content().digest().isEmpty()
-                || base.content().version().equals(next.version())
-                || Math.min(base.content().streamBytes(), next.streamBytes()) < TransferHeader.REUSE_BYTES_MIN) {
+                || base.content().streamBytes() < TransferHeader.REUSE_BYTES_MIN) {
             return CompletableFuture.completedFuture(false);
         }
         return CompletableFuture.supplyAsync(() -> lacks(base), Callbacks.POOL)

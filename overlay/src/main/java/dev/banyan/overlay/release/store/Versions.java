@@ -412,8 +412,7 @@ public final class Versions {
             return List.of();
         }
         History history = historyOf(all);
-        // A hook that has succeeded has moved the application to the current version. No application runs from an
-        // image.
+        // A successful hook has moved the application to the current version, and none runs from an image.
         boolean isVacated = holdsImages()
                 || history.current().isEmpty()
                 || history.goodNumbers().indexOf(history.currentNumber()) == 0;
