@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -39,6 +40,21 @@ class AtomicFileTest {
     @Test
     void aFileInNewDirectoriesSurvivesAPowerFailure() throws IOException {
         assertThat(disk.afterPowerFailure()).containsExactly("old");
+    }
+
+    @Test
+    void aShortFileIsOverwrittenIfThereIsNoRoomForASecond() throws IOException {
+        AtomicFile onFullDisk = AtomicFile.at(path, (opened, options, attributes) -> {
+            if (opened.equals(temporary)) {
+                throw new IOException("No space left on device");
+            }
+            return FileChannel.open(opened, options, attributes);
+        });
+
+        onFullDisk.writeEvenIfFull(new byte[] {'x'});
+
+        assertThatThrownBy(() -> onFullDisk.writeEvenIfFull(new byte[4096])).hasMessageContaining("No space");
+        assertThat(path).hasContent("x");
     }
 
     @Test
