@@ -4,6 +4,7 @@ import dev.banyan.overlay.bulk.disk.DiskPool;
 import dev.banyan.overlay.deploy.DeploymentFile;
 import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.group.Callbacks;
+import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.node.config.NodeSettings;
 import dev.banyan.overlay.patch.PatchResources;
@@ -11,6 +12,7 @@ import dev.banyan.overlay.release.store.Pruning;
 import dev.banyan.overlay.release.store.ReceivedArea;
 import dev.banyan.overlay.storage.ContentIndex;
 import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.overlay.storage.StorageArea;
 import dev.banyan.overlay.storage.StorageKind;
 import dev.banyan.overlay.storage.StorageUsage;
 import dev.banyan.overlay.storage.StoredItem;
@@ -23,7 +25,9 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -40,15 +44,17 @@ public final class NodeStorage {
     private static final long MEASURE_EVERY_NANOS = Duration.ofMinutes(1).toNanos();
 
     private static final int REST_FACTOR = 100;
+    private static final Duration FIRST_MEASUREMENT_WAIT = Duration.ofSeconds(1);
     private static final String TOPICS = "topics";
 
     private final NodeSettings settings;
     private final Collection<GroupMember> groups;
     private final DiskBudget budget;
-    private final Pruning pruning;
+    private final DiskPool disk;
     private final Set<Path> breached = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean isMeasuring = new AtomicBoolean();
     private final AtomicBoolean isMaintaining = new AtomicBoolean();
+    private final CompletableFuture<SortedMap<String, Long>> measured = new CompletableFuture<>();
     private volatile SortedMap<String, Long> bytesByKind = new TreeMap<>();
     private volatile long nextMeasureNanos = System.nanoTime();
 
@@ -57,12 +63,8 @@ public final class NodeStorage {
         this.settings = settings;
         this.groups = groups;
         this.budget = new DiskBudget(settings.storage());
-        this.pruning = new Pruning(
-                InstantSource.system(),
-                disk::offer,
-                layout -> DeploymentFile.pinnedIds(layout),
-                settings.storage().discarded());
-        budget.add(new ReceivedArea(this::versionDirectories, pruning));
+        this.disk = disk;
+        budget.add(new LazyReceivedArea());
         budget.add(this::stateItems);
     }
 
@@ -72,7 +74,34 @@ public final class NodeStorage {
     }
 
     Pruning pruning() {
-        return pruning;
+        return new Pruning(
+                InstantSource.system(),
+                disk::offer,
+                layout -> DeploymentFile.pinnedIds(layout),
+                settings.storage().discarded());
+    }
+
+    /** A node that has received nothing does not load the code for versions. */
+    private final class LazyReceivedArea implements StorageArea {
+        private final Lazy<StorageArea> area =
+                new Lazy<>(() -> new ReceivedArea(() -> versionDirectories(), pruning()));
+
+        @Override
+        public List<StoredItem> items() {
+            boolean isEmpty = versionDirectories().stream()
+                    .allMatch(directory -> ContentIndex.list(directory, 1).isEmpty());
+            return isEmpty ? List.of() : area.get().items();
+        }
+
+        @Override
+        public List<Path> withDigest(String hex) {
+            return area.get().withDigest(hex);
+        }
+
+        @Override
+        public List<Path> withLength(Set<Long> lengths) {
+            return area.get().withLength(lengths);
+        }
     }
 
     private Stream<Path> receiveDirectories() {
@@ -123,6 +152,7 @@ public final class NodeStorage {
         Stream.of(StorageKind.values()).forEach(kind -> sums.put(kind.text(), 0L));
         usage.entries().forEach(entry -> sums.merge(entry.kind(), entry.bytes(), Long::sum));
         bytesByKind = sums;
+        measured.complete(sums);
         long endNanos = System.nanoTime();
         nextMeasureNanos = endNanos + Math.max(MEASURE_EVERY_NANOS, REST_FACTOR * (endNanos - startNanos));
         return usage;
@@ -133,12 +163,15 @@ public final class NodeStorage {
         return groups.size() > 1 ? usage().abbreviated(0) : usage();
     }
 
-    /** The last measured usage, by kind; empty before the first measurement. Starts a new one if that is due, and does not block. */
-    SortedMap<String, Long> recentUsage() {
+    /** The last measured usage, by kind; empty if the first measurement takes long. Starts a new one if that is due, and does not block. */
+    CompletableFuture<SortedMap<String, Long>> recentUsage() {
         if (System.nanoTime() - nextMeasureNanos >= 0) {
             runAlone(isMeasuring, this::usage);
         }
-        return bytesByKind;
+        return measured.isDone()
+                ? CompletableFuture.completedFuture(bytesByKind)
+                : measured.copy()
+                        .completeOnTimeout(bytesByKind, FIRST_MEASUREMENT_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Evicts content if other programs have taken the reserve or the limit has been lowered, and logs a full disk. Does not block. */

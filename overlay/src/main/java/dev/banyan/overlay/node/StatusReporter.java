@@ -86,10 +86,16 @@ final class StatusReporter {
         CompletableFuture<TreeSnapshot> tree = group.tree().toCompletableFuture();
         CompletableFuture<TopicStats> topics = group.topicStats().toCompletableFuture();
         CompletableFuture<List<NodeStatus.Disk>> space = disks.look().toCompletableFuture();
+        CompletableFuture<SortedMap<String, Long>> stored = node.storage().recentUsage();
         CompletableFuture<List<String>> peers = group.unreachablePeers().toCompletableFuture();
-        return CompletableFuture.allOf(cluster, tree, topics, space, peers)
-                .thenApply(
-                        all -> status(group, cluster.join(), tree.join(), topics.join(), space.join(), peers.join()));
+        return CompletableFuture.allOf(cluster, tree, topics, space, peers, stored)
+                .thenApply(all -> status(
+                        group,
+                        cluster.join(),
+                        tree.join(),
+                        topics.join(),
+                        resources(space.join(), stored.join()),
+                        peers.join()));
     }
 
     private NodeStatus status(
@@ -97,7 +103,7 @@ final class StatusReporter {
             ClusterView cluster,
             TreeSnapshot tree,
             TopicStats topics,
-            List<NodeStatus.Disk> space,
+            NodeStatus.Resources resources,
             List<String> unreachablePeers) {
         List<TransferStatus> transfers = group.transfers();
         List<TransferStatus.State> states =
@@ -128,7 +134,7 @@ final class StatusReporter {
                 ends(group.history().outcomeCounts()),
                 fetched(node.servedBytes()),
                 progress(transfers, group.history().activity()),
-                resources(space),
+                resources,
                 certificate().orElse(null),
                 (node.id().isEdge() ? NodeRole.EDGE : NodeRole.CORE).text(),
                 countByRole(group.roles().values()),
@@ -215,7 +221,7 @@ final class StatusReporter {
                 pace.notPatched());
     }
 
-    private NodeStatus.Resources resources(List<NodeStatus.Disk> space) {
+    private NodeStatus.Resources resources(List<NodeStatus.Disk> space, SortedMap<String, Long> stored) {
         LoopStalls stalls = node.linkCounters().stalls();
         SortedMap<String, Expiry> certificates = new TreeMap<>();
         node.tls().map(NodeTls::ends).ifPresent(ends -> {
@@ -231,7 +237,7 @@ final class StatusReporter {
                 stalls.nanos() / NANOS,
                 epochSeconds(certificates, Expiry::at),
                 epochSeconds(certificates, Expiry::since),
-                node.storage().recentUsage());
+                stored);
     }
 
     private static SortedMap<String, Long> epochSeconds(
