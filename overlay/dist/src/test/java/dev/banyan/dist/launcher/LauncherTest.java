@@ -60,7 +60,7 @@ class LauncherTest {
 
     @Test
     void aNodeKeepsTheOptimizingCompilerForMethodsThatThisJdkHas() throws Exception {
-        String options = checkout.run("node").out();
+        String options = checkout.run("node", "--config", "node.conf").out();
 
         assertThat(options).doesNotContain("TieredStopAtLevel");
         List<MatchResult> named = Pattern.compile("CompileThresholdScaling,(sun[\\w.]+)::(\\w+),")
