@@ -4,7 +4,10 @@ import java.nio.file.Path;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Disk space that is promised to one writer, until it is written or the claim is closed. Thread-safe. */
+/**
+ * Disk space that is promised to one writer, until it is written or the claim is closed. Thread-safe: while one thread evicts for the claim, the
+ * others wait, because the space is not free yet.
+ */
 public final class Claim implements AutoCloseable {
     /** Other programs write too, so the free space is checked again after this many bytes. */
     private static final long CHECK_BYTES = 16 << 20;
@@ -33,17 +36,17 @@ public final class Claim implements AutoCloseable {
      *
      * @throws NoSpaceException if eviction would not be enough; the claim is then unchanged
      */
-    public void require(long bytes) throws NoSpaceException {
+    public synchronized void require(long bytes) throws NoSpaceException {
         budget.grant(this, bytes, true);
     }
 
     /** As {@link #require}, for bytes in addition to those that remain. */
-    public void grow(long bytes) throws NoSpaceException {
+    public synchronized void grow(long bytes) throws NoSpaceException {
         require(remainingBytes() + bytes);
     }
 
     /** Announces a write, and extends the claim if necessary. Blocking. */
-    public void write(int bytes) throws NoSpaceException {
+    public synchronized void write(int bytes) throws NoSpaceException {
         if (remainingBytes() < bytes) {
             require(Math.max(bytes, GROWTH_BYTES));
         } else if (uncheckedBytes.addAndGet(bytes) > CHECK_BYTES) {
