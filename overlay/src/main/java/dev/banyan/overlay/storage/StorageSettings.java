@@ -18,10 +18,11 @@ public record StorageSettings(OptionalLong reserveBytes, long limitBytes, List<S
     private static final long AUTO_RESERVE_BYTES_MAX = 256L << 20;
     private static final int AUTO_RESERVE_DIVISOR = 20;
     private static final long BYTES_MAX = 1L << 60;
+    private static final List<String> DISCARDED_DEFAULT = List.of("__pycache__", "node_modules", ".venv");
 
     /** Reads {@code banyan.storage}. */
     public static StorageSettings from(Section storage) {
-        List<String> discarded = storage.texts("discard");
+        List<String> discarded = storage.texts("discard", DISCARDED_DEFAULT);
         for (String name : discarded) {
             if (name.isEmpty() || name.contains("/") || name.contains("*")) {
                 throw storage.bad(
@@ -29,10 +30,10 @@ public record StorageSettings(OptionalLong reserveBytes, long limitBytes, List<S
             }
         }
         return new StorageSettings(
-                storage.text("reserve").equals("auto")
+                storage.text("reserve", "auto").equals("auto")
                         ? OptionalLong.empty()
                         : OptionalLong.of(storage.bytesBetween(0, BYTES_MAX, "reserve")),
-                storage.bytesBetween(0, BYTES_MAX, "limit"),
+                storage.bytesBetween(0, BYTES_MAX, "limit", 0),
                 discarded);
     }
 

@@ -98,7 +98,7 @@ class ReleasedSettingsTest {
     void everySettingThatIsShownIsExplained() {
         Config shown = ConfigFactory.parseResources("reference.conf").withOnlyPath("banyan");
         assertThat(shown.entrySet())
-                .hasSizeBetween(50, 103)
+                .hasSizeBetween(50, 100)
                 .allSatisfy(entry -> assertThat(entry.getValue().origin().comments())
                         .as(ConfigUtil.splitPath(entry.getKey()).toString())
                         .isNotEmpty());
