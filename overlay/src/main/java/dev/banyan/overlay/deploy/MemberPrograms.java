@@ -75,7 +75,7 @@ final class MemberPrograms {
         return Objects.requireNonNull(context.settings().commands().get(program));
     }
 
-    /** What the last activation has to report despite its success; empty if nothing. Any thread. */
+    /** The warning of the last successful activation; empty if there is none. Any thread. */
     String note() {
         return note;
     }

@@ -131,7 +131,7 @@ public final class NodeStorage {
         return paths.map(path -> path.toAbsolutePath().normalize()).distinct().toList();
     }
 
-    /** What the other areas leave of the state directory. */
+    /** The entries of the state directory that belong to no other area. */
     private List<StoredItem> stateItems() {
         List<Path> others = directories();
         return normalized(settings.stateDirectory().stream()).stream()

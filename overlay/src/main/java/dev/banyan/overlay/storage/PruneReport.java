@@ -3,7 +3,7 @@ package dev.banyan.overlay.storage;
 import java.util.List;
 
 /**
- * What a pruning has removed, or would remove. The components are fields of the admin API.
+ * The items that a pruning has removed, or would remove. The components are fields of the admin API.
  *
  * @param removed the first {@value #LISTED_MAX} items, in the order of removal
  * @param failures why items could not be removed; as many at most

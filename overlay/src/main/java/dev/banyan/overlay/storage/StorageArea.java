@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 
-/** The data of one feature, as its directories show it now. Blocking; any thread. What cannot be read is omitted. */
+/** The data of one feature, as its directories show it now. Blocking; any thread. Unreadable entries are omitted. */
 public interface StorageArea {
     /** Lists the items. No file belongs to two of them, except through hard links. */
     List<StoredItem> items();

@@ -56,7 +56,7 @@ final class IncomingDirectory implements DirectoryCopy {
     /** Contents that are on disk twice while they are moved, or a single chunk. */
     private static final int MOVE_BYTES = 1 << 20;
 
-    /** What a file or directory needs beyond its content, on average. */
+    /** The average disk overhead of a file or directory. */
     private static final int ENTRY_BYTES = 4096;
 
     /** A file of which more chunks are stored keeps them, rather than adopt a candidate. */

@@ -53,7 +53,7 @@ public record SharedPaths(Path holder) {
         return List.of(Versions.filesIn(holder), holder.resolve(SHIPPED));
     }
 
-    /** What an application had put in the place of a link. */
+    /** The files and directories with which an application had replaced a link. */
     List<Path> displaced() {
         return ContentIndex.list(holder, Integer.MAX_VALUE).stream()
                 .filter(path -> String.valueOf(path.getFileName()).startsWith(DISPLACED))
