@@ -3,13 +3,16 @@ package dev.banyan.overlay;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
  * Options for a deployment. Immutable. By default, all members are targets and activate together. A named environment keeps its
- * selector unless one is set, and its waves unless canaries, a batch size or waves by site are set.
+ * selector unless one is set, and its waves unless canaries, a batch size or waves by site are set. With {@code banyan.deploy.strict}, each
+ * {@link Option} that has not been set is inherited from the last deployment.
  *
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
  */
@@ -21,6 +24,35 @@ public final class DeployOptions {
     private static final int SELECTOR_CHARS_MAX = 1000;
     private static final Duration DURATION_MAX = Duration.ofHours(24);
 
+    /** The options that a strict deployment inherits unless they are set. */
+    public enum Option {
+        /** {@link DeployOptions#selector} */
+        SELECTOR,
+        /** {@link DeployOptions#canary} */
+        CANARY,
+        /** {@link DeployOptions#batch} */
+        BATCH,
+        /** {@link DeployOptions#interval} */
+        INTERVAL,
+        /** {@link DeployOptions#manualPromotion} */
+        PROMOTION,
+        /** {@link DeployOptions#bySite} */
+        BY_SITE,
+        /** {@link DeployOptions#minHealthy} */
+        MIN_HEALTHY,
+        /** {@link DeployOptions#healthTimeout} */
+        HEALTH_TIMEOUT,
+        /** {@link DeployOptions#bake} */
+        BAKE,
+        /** {@link DeployOptions#maxFailures} */
+        MAX_FAILURES,
+        /** {@link DeployOptions#rollbackOnFailure} */
+        ON_FAILURE,
+        /** {@link DeployOptions#minReachable} */
+        MIN_REACHABLE
+    }
+
+    private final Set<Option> set = EnumSet.noneOf(Option.class);
     private Optional<Selector> selector = Optional.empty();
     private int canary;
     private int batch;
@@ -43,6 +75,7 @@ public final class DeployOptions {
     private DeployOptions() {}
 
     private DeployOptions(DeployOptions other) {
+        set.addAll(other.set);
         selector = other.selector;
         canary = other.canary;
         batch = other.batch;
@@ -66,6 +99,17 @@ public final class DeployOptions {
     /** Returns the default options. */
     public static DeployOptions defaults() {
         return new DeployOptions();
+    }
+
+    private DeployOptions with(Option option) {
+        DeployOptions copy = new DeployOptions(this);
+        copy.set.add(option);
+        return copy;
+    }
+
+    /** Returns whether an option has been set, even if to its default value. */
+    public boolean isSet(Option option) {
+        return set.contains(option);
     }
 
     /** Returns the conditions that targets meet; empty for all members or, in a named environment, for its current selector. */
@@ -165,21 +209,28 @@ public final class DeployOptions {
                 0,
                 SELECTOR_CHARS_MAX,
                 targets.toString().length());
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.SELECTOR);
         copy.selector = Optional.of(targets);
+        return copy;
+    }
+
+    /** Returns a copy whose targets are all members, whatever the selector of the last deployment is. */
+    public DeployOptions withAllMembers() {
+        DeployOptions copy = with(Option.SELECTOR);
+        copy.selector = Optional.empty();
         return copy;
     }
 
     /** Returns a copy with 0 to 1,024 canaries. */
     public DeployOptions withCanary(int members) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.CANARY);
         copy.canary = within("the number of canaries", 0, MEMBERS_MAX, members);
         return copy;
     }
 
     /** Returns a copy whose waves have at most 1 to 1,024 members. */
     public DeployOptions withBatch(int members) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.BATCH);
         copy.batch = within("the batch size", 1, MEMBERS_MAX, members);
         copy.batchIsPercent = false;
         return copy;
@@ -187,7 +238,7 @@ public final class DeployOptions {
 
     /** Returns a copy whose waves have at most 1 to 100 % of the targets, rounded down, but 1 to 1,024 members. */
     public DeployOptions withBatchPercent(int percent) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.BATCH);
         copy.batch = within("the batch percentage", 1, 100, percent);
         copy.batchIsPercent = true;
         return copy;
@@ -195,56 +246,56 @@ public final class DeployOptions {
 
     /** Returns a copy with this pause between waves. */
     public DeployOptions withInterval(Duration pause) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.INTERVAL);
         copy.interval = within("the interval", pause);
         return copy;
     }
 
     /** Returns a copy that does or does not wait after the canaries. Waiting requires at least one canary. */
     public DeployOptions withManualPromotion(boolean manual) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.PROMOTION);
         copy.manualPromotion = manual;
         return copy;
     }
 
     /** Returns a copy whose waves do or do not go site by site. */
     public DeployOptions withBySite(boolean siteBySite) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.BY_SITE);
         copy.bySite = siteBySite;
         return copy;
     }
 
     /** Returns a copy with this period for health checks. It does not apply to members without a health check. */
     public DeployOptions withMinHealthy(Duration time) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.MIN_HEALTHY);
         copy.minHealthy = within("the minimum healthy time", time);
         return copy;
     }
 
     /** Returns a copy that gives a service this long to become healthy. */
     public DeployOptions withHealthTimeout(Duration time) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.HEALTH_TIMEOUT);
         copy.healthTimeout = within("the health timeout", time);
         return copy;
     }
 
     /** Returns a copy that tolerates 0 to 200 failed members. */
     public DeployOptions withMaxFailures(int members) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.MAX_FAILURES);
         copy.maxFailures = within("the number of tolerated failures", 0, FAILURES_MAX, members);
         return copy;
     }
 
     /** Returns a copy that rolls back, or pauses, when too many members fail. */
     public DeployOptions withRollbackOnFailure(boolean rollback) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.ON_FAILURE);
         copy.rollbackOnFailure = rollback;
         return copy;
     }
 
     /** Returns a copy that requires 0 to 100 % of the known targets to respond. */
     public DeployOptions withMinReachable(int percent) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.MIN_REACHABLE);
         copy.minReachable = within("the reachable percentage", 0, 100, percent);
         return copy;
     }
@@ -290,19 +341,23 @@ public final class DeployOptions {
 
     /** Returns a copy that watches the members this long after the last wave, before the version becomes stable. */
     public DeployOptions withBake(Duration time) {
-        DeployOptions copy = new DeployOptions(this);
+        DeployOptions copy = with(Option.BAKE);
         copy.bake = within("the bake time", time);
         return copy;
     }
 
     /** Returns a copy with this text for the history. It is reduced to one line of 200 characters, so a commit message can be passed as it is. */
     public DeployOptions withMessage(String text) {
-        String line = text.replaceAll("[\\p{Cc}\\s]+", " ").strip();
         DeployOptions copy = new DeployOptions(this);
-        copy.message = line.codePointCount(0, line.length()) <= TEXT_CHARS_MAX
+        copy.message = historyLine(text);
+        return copy;
+    }
+
+    static String historyLine(String text) {
+        String line = text.replaceAll("[\\p{Cc}\\s]+", " ").strip();
+        return line.codePointCount(0, line.length()) <= TEXT_CHARS_MAX
                 ? line
                 : line.substring(0, line.offsetByCodePoints(0, TEXT_CHARS_MAX - 3)) + "...";
-        return copy;
     }
 
     /** Returns a copy with these directory options. */

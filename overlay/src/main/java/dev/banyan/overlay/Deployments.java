@@ -30,6 +30,22 @@ public interface Deployments {
         throw unsupported();
     }
 
+    /**
+     * Returns a view whose commands are executed for a client.
+     *
+     * <ul>
+     *   <li>They are strict, as with {@code banyan.deploy.strict}, and the history names the subject and the job.
+     *   <li>The requester's limit is the selector of a first deployment, and is added to any other selector. A command fails with {@link
+     *       OutsideLimitException} if the deployment currently reaches beyond the limit. Queries are not restricted.
+     *   <li>A command whose request key has already taken effect returns that generation's status.
+     *   <li>While a rollout is running, {@link #deploy} and {@link #promote} fail with {@link DeploymentBusyException}, and repeated requests are
+     *       admitted in the order of their arrival.
+     * </ul>
+     */
+    default Deployments onBehalfOf(Requester requester) {
+        throw unsupported();
+    }
+
     /** Returns the environments of a name, from this node's records. Removed ones are listed only if no other remains. */
     default List<String> environments(String name) {
         throw unsupported();

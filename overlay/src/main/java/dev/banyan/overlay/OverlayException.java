@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
  * A requested operation failed. The message states what failed, the offending value, and what to do next. Its wording
  * may change between versions.
  */
-public final class OverlayException extends RuntimeException {
+public class OverlayException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** Creates an exception with a message for the user. */

@@ -7,16 +7,18 @@ public final class RollbackOptions {
     private final Optional<String> version;
     private final Optional<Selector> selector;
     private final boolean immediate;
+    private final String message;
 
-    private RollbackOptions(Optional<String> version, Optional<Selector> selector, boolean immediate) {
+    private RollbackOptions(Optional<String> version, Optional<Selector> selector, boolean immediate, String message) {
         this.version = version;
         this.selector = selector;
         this.immediate = immediate;
+        this.message = message;
     }
 
     /** Returns the default options. */
     public static RollbackOptions defaults() {
-        return new RollbackOptions(Optional.empty(), Optional.empty(), false);
+        return new RollbackOptions(Optional.empty(), Optional.empty(), false, "");
     }
 
     /** Returns the beginning of the ID of the version to return to; empty for each member's previous version. */
@@ -34,18 +36,28 @@ public final class RollbackOptions {
         return immediate;
     }
 
+    /** Returns the text for the history. */
+    public String message() {
+        return message;
+    }
+
     /** Returns a copy that returns to the stable version whose ID begins with these digits. */
     public RollbackOptions withVersion(String digits) {
-        return new RollbackOptions(Optional.of(digits), selector, immediate);
+        return new RollbackOptions(Optional.of(digits), selector, immediate, message);
     }
 
     /** Returns a copy that applies only to the members that match, now or later. */
     public RollbackOptions withSelector(Selector members) {
-        return new RollbackOptions(version, Optional.of(members), immediate);
+        return new RollbackOptions(version, Optional.of(members), immediate, message);
     }
 
     /** Returns a copy that does or does not switch all members at once, without draining them, verifying their files or waiting for running hooks. */
     public RollbackOptions withImmediate(boolean now) {
-        return new RollbackOptions(version, selector, now);
+        return new RollbackOptions(version, selector, now, message);
+    }
+
+    /** Returns a copy with this text for the history, which is reduced as in {@link DeployOptions#withMessage}. */
+    public RollbackOptions withMessage(String text) {
+        return new RollbackOptions(version, selector, immediate, DeployOptions.historyLine(text));
     }
 }

@@ -19,9 +19,14 @@ import java.util.stream.Stream;
  * @param commands the programs that are set, with their arguments
  * @param checkInterval the pause between health checks outside a rollout
  * @param checkThreshold the consecutive failed checks that make the member unhealthy
+ * @param strict whether commands on this node inherit omitted options
  */
 public record DeploySettings(
-        List<String> from, Map<Follower.Program, List<String>> commands, Duration checkInterval, int checkThreshold) {
+        List<String> from,
+        Map<Follower.Program, List<String>> commands,
+        Duration checkInterval,
+        int checkThreshold,
+        boolean strict) {
     /** Reads the section {@code banyan}. */
     public static DeploySettings from(Section banyan) {
         Section deploy = banyan.section("deploy");
@@ -42,7 +47,8 @@ public record DeploySettings(
                 commands,
                 receive.durationBetween(
                         Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
-                receive.intBetween(1, 100, "health-threshold", 3));
+                receive.intBetween(1, 100, "health-threshold", 3),
+                deploy.flag("strict", false));
     }
 
     /** The key of a program in {@code banyan.receive}. */

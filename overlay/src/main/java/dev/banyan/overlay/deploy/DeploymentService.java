@@ -119,7 +119,7 @@ public final class DeploymentService {
 
     /** The commands and queries. */
     public Deployments api() {
-        return new DeploymentsView(context, commands, queries, savings, Optional.empty());
+        return new DeploymentsView(context, commands, queries, savings, Optional.empty(), Optional.empty());
     }
 
     /**

@@ -7,6 +7,7 @@ import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.MigrationDecision;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Selector;
@@ -34,18 +35,29 @@ import java.util.function.Supplier;
  * The public interface to a group's deployments. Thread-safe.
  *
  * @param named the environment, normalized; empty to use the only one of each name
+ * @param requester empty for local commands
  */
 record DeploymentsView(
         DeployContext context,
         OperatorCommands commands,
         StatusQueries queries,
         SavingsSurvey saved,
-        Optional<String> named)
+        Optional<String> named,
+        Optional<Requester> requester)
         implements Deployments {
     @Override
     public Deployments environment(String environment) {
         return new DeploymentsView(
-                context, commands, queries, saved, Optional.of(DeploymentKey.normalized(environment)));
+                context, commands, queries, saved, Optional.of(DeploymentKey.normalized(environment)), requester);
+    }
+
+    @Override
+    public Deployments onBehalfOf(Requester client) {
+        return new DeploymentsView(context, commands, queries, saved, named, Optional.of(client));
+    }
+
+    private CommandCall call(DeploymentKey key, String verb) {
+        return CommandCall.of(key, verb, requester, context.settings());
     }
 
     /** The environments in use or, if there are none, the removed ones. */
@@ -131,12 +143,13 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> deploy(Path source, String name, DeployOptions options) {
-        return command(() -> deployed(name), key -> commands.deploy(commands.path(source), key, options));
+        return command(
+                () -> deployed(name), key -> commands.deploy(commands.path(source), call(key, "deploy"), options));
     }
 
     @Override
     public CompletionStage<DeploymentPlan> plan(Path source, String name, DeployOptions options) {
-        return result(() -> commands.plan(commands.path(source), deployed(name), options));
+        return result(() -> commands.plan(commands.path(source), call(deployed(name), "deploy"), options));
     }
 
     @Override
@@ -144,7 +157,7 @@ record DeploymentsView(
             String name, String from, Optional<String> version, DeployOptions options) {
         return command(
                 () -> deployed(name),
-                key -> commands.deploy(origin(key, from, version), key, withSelector(key, options)));
+                key -> commands.deploy(origin(key, from, version), call(key, "promote"), withSelector(key, options)));
     }
 
     @Override
@@ -152,7 +165,7 @@ record DeploymentsView(
             String name, String from, Optional<String> version, DeployOptions options) {
         return result(() -> {
             DeploymentKey key = deployed(name);
-            return commands.plan(origin(key, from, version), key, withSelector(key, options));
+            return commands.plan(origin(key, from, version), call(key, "promote"), withSelector(key, options));
         });
     }
 
@@ -169,7 +182,9 @@ record DeploymentsView(
         return context.trusted(key)
                 .live()
                 .map(Generation::selector)
-                .filter(selector -> options.selector().isEmpty() && !selector.isEmpty())
+                .filter(selector -> !options.isSet(DeployOptions.Option.SELECTOR)
+                        && !selector.isEmpty()
+                        && !call(key, "promote").isStrict())
                 .map(selector -> options.withSelector(Selector.parse(selector)))
                 .orElse(options);
     }
@@ -224,17 +239,18 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> pause(String name) {
-        return execute(name, Commands::pause);
+        return execute(name, "pause", Commands::pause);
     }
 
     @Override
     public CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline) {
-        return execute(name, rules -> rules.resume(ignoreOffline, Migration.Decision.NONE));
+        return execute(name, "resume", rules -> rules.resume(ignoreOffline, Migration.Decision.NONE));
     }
 
     @Override
     public CompletionStage<DeploymentStatus> resume(String name, boolean ignoreOffline, MigrationDecision migration) {
-        return execute(name, rules -> rules.resume(ignoreOffline, Migration.Decision.valueOf(migration.name())));
+        return execute(
+                name, "resume", rules -> rules.resume(ignoreOffline, Migration.Decision.valueOf(migration.name())));
     }
 
     @Override
@@ -245,7 +261,7 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> rollback(String name, RollbackOptions options) {
-        return command(() -> changed(name), key -> commands.rollback(key, options));
+        return command(() -> changed(name), key -> commands.rollback(call(key, "rollback"), options));
     }
 
     @Override
@@ -255,16 +271,20 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<DeploymentStatus> repair(String name) {
-        return execute(name, Commands::repair);
+        return execute(name, "repair", Commands::repair);
     }
 
     @Override
     public CompletionStage<DeploymentStatus> remove(String name, boolean deleteFiles) {
-        return execute(name, rules -> rules.remove(OperatorCommands.stamp(""), deleteFiles));
+        return command(() -> changed(name), key -> {
+            CommandCall call = call(key, deleteFiles ? "purge" : "remove");
+            return commands.execute(call, rules -> rules.remove(call.stamp(""), deleteFiles));
+        });
     }
 
-    private CompletionStage<DeploymentStatus> execute(String name, Function<Commands, Generation> command) {
-        return command(() -> changed(name), key -> commands.execute(key, command));
+    private CompletionStage<DeploymentStatus> execute(
+            String name, String verb, Function<Commands, Generation> command) {
+        return command(() -> changed(name), key -> commands.execute(call(key, verb), command));
     }
 
     private CompletionStage<DeploymentStatus> command(

@@ -4,6 +4,7 @@ import static dev.banyan.overlay.deploy.LedgerCodec.count;
 import static dev.banyan.overlay.deploy.LedgerCodec.selector;
 
 import dev.banyan.overlay.deploy.core.Assignment;
+import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
@@ -18,9 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The fields that format 2 appends to those of format 1, where earlier releases ignore them. Reading throws {@link IllegalArgumentException} for malformed input. */
+/** The fields that formats 2 and 3 append to those of format 1, where earlier releases ignore them. Reading throws {@link IllegalArgumentException} for malformed input. */
 final class LedgerExtension {
     private static final int FORMAT = 2;
+    private static final int ATTRIBUTIONS_FORMAT = 3;
 
     private LedgerExtension() {}
 
@@ -36,7 +38,10 @@ final class LedgerExtension {
             fields.text(one.fingerprint()).texts(one.except());
         });
         generations.forEach(one -> write(out, one, table));
-        write(out, tombstones);
+        write(out, tombstones).number(ATTRIBUTIONS_FORMAT);
+        generations.stream()
+                .map(one -> one.intent().attribution())
+                .forEach(by -> out.text(by.subject()).text(by.job()));
     }
 
     private static void write(FieldWriter out, Generation generation, List<Assignment> table) {
@@ -89,21 +94,22 @@ final class LedgerExtension {
             completed.add(new Generation(
                     in.flag() ? intent(in, one.intent(), table) : one.intent(), progress(in, one.progress())));
         }
-        return new LedgerCodec.Entry(
-                group,
-                key,
-                new Ledger(completed),
-                in.list(
-                        Tombstone.COUNT_MAX,
-                        one -> new Tombstone(
-                                one.text(),
-                                DeploymentKey.decode(one.text()),
-                                count(one),
-                                LedgerCodec.id(one),
-                                one.flag(),
-                                LedgerCodec.node(one),
-                                one.number(),
-                                selector(one))));
+        List<Tombstone> tombstones = in.list(
+                Tombstone.COUNT_MAX,
+                one -> new Tombstone(
+                        one.text(),
+                        DeploymentKey.decode(one.text()),
+                        count(one),
+                        LedgerCodec.id(one),
+                        one.flag(),
+                        LedgerCodec.node(one),
+                        one.number(),
+                        selector(one)));
+        if (in.hasMore() && in.number() == ATTRIBUTIONS_FORMAT) {
+            completed.replaceAll(one ->
+                    new Generation(one.intent().with(new Attribution(in.text(), in.text())), one.progress()));
+        }
+        return new LedgerCodec.Entry(group, key, new Ledger(completed), tombstones);
     }
 
     private static Intent intent(FieldReader in, Intent intent, List<Assignment> table) {

@@ -4,7 +4,6 @@ import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.RollbackOptions;
-import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.deploy.core.Assignment;
@@ -28,10 +27,8 @@ import dev.banyan.overlay.text.NameList;
 import dev.banyan.overlay.text.UnreachableNote;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -44,7 +41,6 @@ import java.util.stream.Collectors;
 
 /** Executes the commands that change a ledger, after checking that the members would follow them. Thread-safe; no method blocks. */
 final class OperatorCommands {
-    private static final SecureRandom RANDOM = new SecureRandom();
     private static final int NAMES_MAX = 5;
 
     private final DeployContext context;
@@ -52,6 +48,7 @@ final class OperatorCommands {
     private final Rollouts rollouts;
     private final ContentSupply supply;
     private final PatchBases bases;
+    private final RemoteRequests remote;
 
     /** A generation that a command has started or continued, with warnings. */
     record Started(String generation, List<String> notes) {}
@@ -59,9 +56,21 @@ final class OperatorCommands {
     /**
      * A deployment that has passed the checks that need no content.
      *
-     * @param selector as given, or that of the environment
+     * @param selector as given or inherited, and within the client's limit
      */
-    record Request(DeploymentKey key, String selector, Strategy strategy, DeployOptions options, Survey survey) {}
+    record Request(CommandCall call, String selector, Inheritance inheritance, Survey survey) {
+        DeploymentKey key() {
+            return call.key();
+        }
+
+        DeployOptions options() {
+            return inheritance.given();
+        }
+
+        Strategy strategy() {
+            return inheritance.strategy();
+        }
+    }
 
     /** A version to deploy, with the text for the history and warnings. */
     record Build(Content content, String fingerprint, long contentBytes, String message, List<String> notes) {}
@@ -79,64 +88,34 @@ final class OperatorCommands {
         this.surveys = surveys;
         this.rollouts = rollouts;
         this.supply = supply;
+        this.remote = new RemoteRequests(context);
     }
 
-    static Commands.Stamp stamp(String message) {
-        return new Commands.Stamp(HexFormat.of().toHexDigits(RANDOM.nextLong()), System.currentTimeMillis(), message);
+    CompletableFuture<Started> deploy(Origin origin, CommandCall call, DeployOptions options) {
+        DeploymentKey key = call.key();
+        Runnable requireTurn = () -> {
+            if (call.isRemote() && !options.supersede()) {
+                remote.requireTurn(call);
+            }
+        };
+        return remote.once(
+                call,
+                () -> request(call, options, requireTurn)
+                        .thenCompose(request -> origin.get(request, false).thenCompose(build -> {
+                            List<String> notes = notes(request, build);
+                            return survey(key, request.selector())
+                                    .thenCompose(survey -> execute(call, survey, commands -> {
+                                        // A local command can have started a rollout while the content was read.
+                                        requireTurn.run();
+                                        return generation(commands, request, build);
+                                    }))
+                                    .thenApply(generation -> new Started(generation.id(), notes));
+                        })));
     }
 
-    private static Strategy strategy(DeployOptions options) {
-        return new Strategy(
-                options.canary(),
-                options.batch(),
-                options.batchIsPercent(),
-                options.interval(),
-                options.manualPromotion(),
-                options.bySite(),
-                new Strategy.Gate(
-                        options.minHealthy(),
-                        options.healthTimeout(),
-                        options.maxFailures(),
-                        options.rollbackOnFailure(),
-                        options.minReachable()),
-                options.directory().keepVersions(),
-                options.bake());
-    }
-
-    /** A named environment keeps its waves, so that a forgotten option does not switch all its members at once. */
-    private Strategy strategy(DeploymentKey key, DeployOptions options) {
-        Strategy given = strategy(options);
-        return context.trusted(key)
-                .live()
-                .filter(head ->
-                        !key.environment().isEmpty() && given.canary() == 0 && given.batch() == 0 && !given.bySite())
-                .map(head -> head.intent().strategy())
-                .map(last -> new Strategy(
-                        last.canary(),
-                        last.batch(),
-                        last.percent(),
-                        given.interval().isZero() ? last.interval() : given.interval(),
-                        last.manual(),
-                        last.bySite(),
-                        given.gate(),
-                        given.keepVersions(),
-                        given.bake()))
-                .orElse(given);
-    }
-
-    CompletableFuture<Started> deploy(Origin origin, DeploymentKey key, DeployOptions options) {
-        return request(key, options)
-                .thenCompose(request -> origin.get(request, false).thenCompose(build -> {
-                    List<String> notes = notes(request, build);
-                    return survey(key, request.selector())
-                            .thenCompose(
-                                    survey -> execute(key, survey, commands -> generation(commands, request, build)))
-                            .thenApply(generation -> new Started(generation.id(), notes));
-                }));
-    }
-
-    CompletableFuture<DeploymentPlan> plan(Origin origin, DeploymentKey key, DeployOptions options) {
-        return request(key, options)
+    CompletableFuture<DeploymentPlan> plan(Origin origin, CommandCall call, DeployOptions options) {
+        DeploymentKey key = call.key();
+        return request(call, options, () -> {})
                 .thenCompose(request -> origin.get(request, true).thenCompose(build -> {
                     Survey survey = request.survey();
                     Commands commands = commands(key, survey);
@@ -165,9 +144,10 @@ final class OperatorCommands {
 
     private Generation generation(Commands commands, Request request, Build build) {
         requireNoOverlap(commands, request.key(), request.selector());
+        commands.ledger().live().ifPresent(request.call()::requireWithinLimit);
         DeployOptions options = request.options();
         return commands.deploy(
-                stamp(build.message()),
+                request.call().stamp(build.message()),
                 Assignment.of(request.selector(), build.content(), build.fingerprint()),
                 options.unshared(),
                 request.strategy(),
@@ -184,10 +164,7 @@ final class OperatorCommands {
         Commands commands = commands(request.key(), request.survey());
         List<String> notes = new ArrayList<>(build.notes());
         commands.selection(request.selector()).change().ifPresent(notes::add);
-        if (!request.strategy().equals(strategy(request.options()))) {
-            notes.add("using the waves of the last deployment of " + request.key()
-                    + "; --canary or --batch overrides them");
-        }
+        notes.addAll(request.inheritance().notes(request.selector()));
         List<String> before = commands.sharing(List.of(), List.of()).shared();
         Sharing.minus(request.options().unshared(), before)
                 .forEach(path -> notes.add("--unshare names " + path + ", which this deployment does not share"));
@@ -210,7 +187,8 @@ final class OperatorCommands {
     }
 
     /** Checks a deployment before its content is read, which may take long. */
-    private CompletableFuture<Request> request(DeploymentKey key, DeployOptions options) {
+    private CompletableFuture<Request> request(CommandCall call, DeployOptions options, Runnable requireTurn) {
+        DeploymentKey key = call.key();
         LedgerCodec.requireName(key.name());
         if (options.manualPromotion() && options.canary() == 0) {
             throw new OverlayException("manual promotion requires a canary; add --canary 1");
@@ -220,22 +198,22 @@ final class OperatorCommands {
             throw new OverlayException(
                     both.get(0) + " is listed as shared and as unshared; remove it from one of the lists");
         }
-        String selector = options.selector()
-                .map(Selector::toString)
-                .or(() -> key.environment().isEmpty()
-                        ? Optional.of("")
-                        : context.trusted(key).live().map(Generation::selector))
-                .orElseThrow(() -> new OverlayException(key.name() + " has no environment " + key.environment()
-                        + " yet; select its members with --where"));
+        Ledger ledger = context.trusted(key);
+        ledger.live().ifPresent(call::requireWithinLimit);
+        Optional<String> named = options.selector().map(selector -> call.bounded(selector.toString()));
+        requireTurn.run();
+        Inheritance inheritance = new Inheritance(key, ledger, options, call.isStrict());
+        String selector = named.orElseGet(
+                () -> call.bounded(inheritance.selector(!call.limit().isEmpty())));
         return survey(key, selector).thenApply(survey -> {
+            requireTurn.run();
             requireSupport(key, options, survey);
             context.records()
                     .requireRoomFor(context.host().group(), key, context.host().earlierMembers());
             Commands commands = commands(key, survey);
             requireNoOverlap(commands, key, selector);
-            Strategy strategy = strategy(key, options);
-            commands.requireDeployable(selector, strategy, options.supersede());
-            return new Request(key, selector, strategy, options, survey);
+            commands.requireDeployable(selector, inheritance.strategy(), options.supersede());
+            return new Request(call, selector, inheritance, survey);
         });
     }
 
@@ -366,20 +344,28 @@ final class OperatorCommands {
     }
 
     /** Executes a command on the current generation. */
-    CompletableFuture<Started> execute(DeploymentKey key, Function<Commands, Generation> command) {
-        return surveyHead(key)
-                .thenCompose(survey -> execute(key, survey, commands -> {
-                    commands.requireAuthorised();
-                    return command.apply(commands);
-                }))
-                .thenApply(generation -> new Started(generation.id(), List.of()));
+    CompletableFuture<Started> execute(CommandCall call, Function<Commands, Generation> command) {
+        return remote.once(
+                call,
+                () -> surveyHead(call.key())
+                        .thenCompose(survey -> execute(call, survey, commands -> {
+                            requirePermitted(call, commands);
+                            return command.apply(commands);
+                        }))
+                        .thenApply(generation -> new Started(generation.id(), List.of())));
+    }
+
+    private static void requirePermitted(CommandCall call, Commands commands) {
+        commands.ledger().head().ifPresent(call::requireWithinLimit);
+        commands.requireAuthorised();
     }
 
     private CompletableFuture<Generation> execute(
-            DeploymentKey key, Survey survey, Function<Commands, Generation> command) {
+            CommandCall call, Survey survey, Function<Commands, Generation> command) {
+        DeploymentKey key = call.key();
         return context.thread().call(Duration.ZERO, () -> {
             Commands commands = commands(key, survey);
-            Generation generation = command.apply(commands);
+            Generation generation = call.complete(commands.ledger(), command.apply(commands));
             if (commands.ledger().head().filter(generation::equals).isEmpty()) {
                 rollouts.start(key, generation);
             }
@@ -388,36 +374,54 @@ final class OperatorCommands {
     }
 
     /** Rolls back, unless no member that responds has the version. */
-    CompletableFuture<Started> rollback(DeploymentKey key, RollbackOptions options) {
-        Commands.Stamp stamp = stamp("");
+    CompletableFuture<Started> rollback(CommandCall call, RollbackOptions options) {
+        DeploymentKey key = call.key();
         Rollback.Request request = new Rollback.Request(
-                options.version(), options.selector().map(Selector::toString), options.immediate());
-        return surveyHead(key, request.scope()).thenCompose(survey -> {
-            requireFormat2(request.immediate(), "--now", survey);
-            requireFormat2(request.scope().isPresent(), "--where in a rollback", survey);
-            Commands commands = commands(key, survey);
-            commands.requireAuthorised();
-            Generation planned = commands.rollback(stamp, request);
-            Generation head = commands.ledger().head().orElseThrow();
-            Content target = planned.intent().desired();
-            boolean isPinned = planned.id().equals(head.id())
-                    || head.intent().stable().filter(target::equals).isPresent();
-            List<String> notes = request.version().isEmpty()
-                    ? repetition(commands.ledger(), planned).stream().toList()
-                    : List.of();
-            return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
-                    .thenCompose(held -> execute(key, survey, current -> current.rollback(stamp, request)))
-                    .thenApply(generation -> new Started(generation.id(), notes));
-        });
+                options.version(),
+                options.selector().map(scope -> call.bounded(scope.toString())),
+                options.immediate());
+        Function<Commands, Generation> command = commands -> {
+            requirePermitted(call, commands);
+            Generation planned = commands.rollback(call.stamp(options.message()), request);
+            if (call.isStrict() && request.version().isEmpty() && goesFurtherBack(commands.ledger(), planned)) {
+                throw new OverlayException(key
+                        + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
+                        + VersionId.abbreviate(planned.intent().desired().version()));
+            }
+            return planned;
+        };
+        return remote.once(
+                call,
+                () -> surveyHead(key, request.scope()).thenCompose(survey -> {
+                    requireFormat2(request.immediate(), "--now", survey);
+                    requireFormat2(request.scope().isPresent(), "--where in a rollback", survey);
+                    Commands commands = commands(key, survey);
+                    Generation planned = command.apply(commands);
+                    Generation head = commands.ledger().head().orElseThrow();
+                    Content target = planned.intent().desired();
+                    boolean isPinned = planned.id().equals(head.id())
+                            || head.intent().stable().filter(target::equals).isPresent();
+                    List<String> notes = request.version().isEmpty() && head.reverts()
+                            ? List.of(repetition(commands.ledger(), planned))
+                            : List.of();
+                    return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
+                            .thenCompose(held -> execute(call, survey, command))
+                            .thenApply(generation -> new Started(generation.id(), notes));
+                }));
+    }
+
+    /** Whether a rollback follows another one, and does not just continue it. */
+    private static boolean goesFurtherBack(Ledger ledger, Generation planned) {
+        return ledger.head().filter(Generation::reverts).isPresent()
+                && !ledger.with(planned).stable().equals(ledger.stable());
     }
 
     /** Says what a rollback does that follows another one. */
-    private static Optional<String> repetition(Ledger ledger, Generation planned) {
-        return ledger.head()
-                .filter(Generation::reverts)
-                .map(head -> ledger.with(planned).stable().equals(ledger.stable())
-                        ? "continuing the unfinished rollback; to go further back, choose a version with --version-id"
-                        : "the last rollback has finished, so this one undoes a further deployment");
+    private static String repetition(Ledger ledger, Generation planned) {
+        return goesFurtherBack(ledger, planned)
+                ? "the last rollback has finished, so this one undoes a further deployment; to refuse that without --version-id, "
+                        + Inheritance.REMEDY
+                : "continuing the unfinished rollback; to go further back, choose a version with --version-id";
     }
 
     private CompletableFuture<Survey> survey(DeploymentKey key, String selector) {

@@ -113,7 +113,9 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 generation.selector(),
                 intent.author(),
                 Instant.ofEpochMilli(intent.createdMillis()),
-                intent.message());
+                intent.message(),
+                intent.attribution().subject(),
+                intent.attribution().job());
     }
 
     private static String action(Intent intent) {

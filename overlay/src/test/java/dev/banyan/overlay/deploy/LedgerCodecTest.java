@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.banyan.overlay.deploy.core.Assignment;
+import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Failure;
 import dev.banyan.overlay.deploy.core.Generation;
@@ -164,6 +165,32 @@ class LedgerCodecTest {
                 menrCqGM52KMdT7ViNn/aqIvU1zi/A1VY0zF
                 """))).isEqualTo(extended());
         assertThat(LedgerCodec.decode(LedgerCodec.encode(extended()))).isEqualTo(extended());
+    }
+
+    @Test
+    void aStoredRecordOfFormatThreeIsReadWhole() {
+        LedgerCodec.Entry plain = extended();
+        Generation head = plain.ledger().head().orElseThrow();
+        Generation attributed = new Generation(head.intent().with(new Attribution("ci", "job 7")), head.progress());
+        LedgerCodec.Entry entry =
+                new LedgerCodec.Entry("main", plain.key(), plain.ledger().with(attributed), plain.tombstones());
+
+        assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode("""
+                AAAAE2Jhbnlhbi1kZXBsb3ltZW50IDEAAAKweJzVVUtPFEEQnl1AMJhI9ORtvUvs9+OA2QNoTMxCUA7e7EcVO7oyBBCIJ48mHv0z
+                /gsO/gC9kBj/gTe7d3dgZzDx4AUr6UxN16O/qv4qXRTF/FtX7hVFcfNwWO0/HJXHkH66xUTyd4U0haW9G+sbW882XyZt0b8rR3GV
+                FkXn09n5MActPC5Pe9lr6aAawdoJ+KT30RMRg1dWExCBR2o0jyApRukkidp7oTznhlPKFWFKycAlgSCIl2gtyTmkNAxSrBfRK0DD
+                lUXugmQUbQrVxEQRmWXUI0fJLUoXI4vSCmG4pjApau7HtLqik9b8qNo9nOp97jEwZVMAoBKWMQPWaeGdJwSJYIDB0gQ4BIUegFPH
+                EyJDomDcGMwH9Gk61/JkFNawGKlTKQajlo6aaAGsFNxyYkUwPEQIEoUGyZW0IKTSvg0yy526kw+OSjhY261GcaaELPemyvKXeufu
+                x8n356v6MmsLa8V2L++xNi3mtb0zGDwdPGl5j927rc2FtG59O/tw355/fXT6i/QblrkMp1yVCAG8UojBKORmtoZkVt4ozzRH5AID
+                UNs0R6G5BO6YkkAVALRxTfWF1KbMxwust4+G0BtW1ZseunIEceq3tFf1jpwfzeZpcz2n+TvXs1eD69eRRle4Tpgm0Yno0gBRgZz4
+                dDtSG+OMdmkeTcKaKtAqpukEhclbeEXRB4ES7BikYTyhlxSC8sEahw44cZ5aSHijpiLXEI3AGKXRaY4TbGk9t2lwDdGmDTLLf8H1
+                9t+l/AsFu/X+dSfTGCzSKdwb76s9WHOTjsx//l40h7KLjcegU1wl40JwYQjNe2g0sTNNubwzeL6ztbW5/WJj/Q+Nrx+zxf0DOC7h
+                ZKavK4Qynosx1vlUI2b/y4m+SDHb+3HROT6UGdDryvd0fdxvwzFPLQ==
+                """))).isEqualTo(entry);
+        assertThat(LedgerCodec.decode(LedgerCodec.encode(entry))).isEqualTo(entry);
+        // A deployer of 0.2.0 rewrites the generation without the attribution.
+        assertThat(entry.ledger().merge(plain.ledger()).head()).contains(attributed);
+        assertThat(plain.ledger().merge(entry.ledger()).head()).contains(attributed);
     }
 
     @Test

@@ -69,8 +69,11 @@ public record Generation(Intent intent, Progress progress) {
 
     /** Combines two states of one generation. */
     Generation merge(Generation other) {
+        // An earlier release rewrites an intent without the fields that it does not know.
+        boolean isComplete =
+                intent.details().isPresent() && other.intent.attribution().equals(Attribution.NONE);
         return new Generation(
-                intent.details().isPresent() ? intent : other.intent,
+                isComplete ? intent : other.intent,
                 Progress.ORDER.compare(progress, other.progress) < 0 ? other.progress : progress);
     }
 

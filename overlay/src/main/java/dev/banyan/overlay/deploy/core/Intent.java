@@ -46,9 +46,20 @@ public record Intent(
      * @param fingerprint of the desired version, as in {@link Assignment}
      * @param scope the selector of the members that a rollback applies to; otherwise that of the intent
      * @param immediate whether a rollback switches all members at once
+     * @param attribution added by format 3
      */
     public record Details(
-            StableVersions stable, String fingerprint, String scope, boolean immediate, Sharing sharing) {}
+            StableVersions stable,
+            String fingerprint,
+            String scope,
+            boolean immediate,
+            Sharing sharing,
+            Attribution attribution) {
+        /** The details of a local command. */
+        public Details(StableVersions stable, String fingerprint, String scope, boolean immediate, Sharing sharing) {
+            this(stable, fingerprint, scope, immediate, sharing, Attribution.NONE);
+        }
+    }
 
     public Intent with(Strategy next, Details added) {
         return new Intent(
@@ -64,6 +75,33 @@ public record Intent(
                 stableSelector,
                 next,
                 Optional.of(added));
+    }
+
+    /** Records the client. An intent of an earlier release, which has no details, is returned unchanged. */
+    public Intent with(Attribution by) {
+        return details.map(old -> with(
+                        strategy, new Details(old.stable, old.fingerprint, old.scope, old.immediate, old.sharing, by)))
+                .orElse(this);
+    }
+
+    public Intent withSelectors(String desiredMembers, String stableMembers) {
+        return new Intent(
+                number,
+                id,
+                kind,
+                author,
+                createdMillis,
+                message,
+                desiredMembers,
+                desired,
+                stable,
+                stableMembers,
+                strategy,
+                details);
+    }
+
+    public Attribution attribution() {
+        return details.map(Details::attribution).orElse(Attribution.NONE);
     }
 
     /** The selector of the members whose version the command changes. */

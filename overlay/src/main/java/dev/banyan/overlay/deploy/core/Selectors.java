@@ -41,13 +41,13 @@ public final class Selectors {
     }
 
     /** Whether no member can match both. */
-    static boolean contradict(String one, String other) {
+    public static boolean contradict(String one, String other) {
         String all = both(one, other);
         return conditions(all).stream().anyMatch(condition -> implies(all, negated(condition)));
     }
 
     /** The selector of the members that match both. */
-    static String both(String one, String other) {
+    public static String both(String one, String other) {
         return Stream.concat(conditions(one).stream(), conditions(other).stream())
                 .distinct()
                 .collect(Collectors.joining(","));

@@ -3,6 +3,7 @@ package dev.banyan.server.admin.request;
 import static dev.banyan.server.admin.request.RequestValues.onlyIf;
 
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DeployOptions.Option;
 import dev.banyan.overlay.Selector;
 import java.time.Duration;
 import java.util.List;
@@ -11,41 +12,44 @@ import java.util.Optional;
 /** The fields for {@link DeployOptions} that deployments and promotions share. */
 public record RolloutFields(
         Optional<String> where,
+        Optional<Boolean> allMembers,
         Optional<Integer> canary,
         Optional<Integer> batch,
         Optional<Integer> batchPercent,
         Optional<Integer> intervalMillis,
-        boolean manualPromotion,
-        boolean bySite,
+        Optional<Boolean> manualPromotion,
+        Optional<Boolean> bySite,
         Optional<Integer> minHealthyMillis,
         Optional<Integer> healthTimeoutMillis,
         Optional<Integer> maxFailures,
-        boolean pauseOnFailure,
+        Optional<Boolean> pauseOnFailure,
         Optional<Integer> minReachablePercent,
         boolean supersede,
         List<String> shared,
         Optional<String> message,
         Optional<List<String>> unshared,
         Optional<Integer> bakeMillis) {
+    /** Omits the options that are not set, so that the node can inherit them. */
     static RolloutFields of(DeployOptions options) {
         return new RolloutFields(
                 options.selector().map(Selector::toString),
-                Optional.of(options.canary()),
+                onlyIf(options.isSet(Option.SELECTOR) && options.selector().isEmpty(), true),
+                onlyIf(options.isSet(Option.CANARY), options.canary()),
                 onlyIf(options.batch() > 0 && !options.batchIsPercent(), options.batch()),
                 onlyIf(options.batchIsPercent(), options.batch()),
-                Optional.of(millis(options.interval())),
-                options.manualPromotion(),
-                options.bySite(),
-                Optional.of(millis(options.minHealthy())),
-                Optional.of(millis(options.healthTimeout())),
-                Optional.of(options.maxFailures()),
-                !options.rollbackOnFailure(),
-                Optional.of(options.minReachable()),
+                onlyIf(options.isSet(Option.INTERVAL), millis(options.interval())),
+                onlyIf(options.isSet(Option.PROMOTION), options.manualPromotion()),
+                onlyIf(options.isSet(Option.BY_SITE), options.bySite()),
+                onlyIf(options.isSet(Option.MIN_HEALTHY), millis(options.minHealthy())),
+                onlyIf(options.isSet(Option.HEALTH_TIMEOUT), millis(options.healthTimeout())),
+                onlyIf(options.isSet(Option.MAX_FAILURES), options.maxFailures()),
+                onlyIf(options.isSet(Option.ON_FAILURE), !options.rollbackOnFailure()),
+                onlyIf(options.isSet(Option.MIN_REACHABLE), options.minReachable()),
                 options.supersede(),
                 options.shared(),
                 Optional.of(options.message()),
                 onlyIf(!options.unshared().isEmpty(), options.unshared()),
-                onlyIf(!options.bake().isZero(), millis(options.bake())));
+                onlyIf(options.isSet(Option.BAKE), millis(options.bake())));
     }
 
     private static int millis(Duration duration) {
@@ -56,11 +60,11 @@ public record RolloutFields(
         if (batch.isPresent() && batchPercent.isPresent()) {
             throw new BadRequestException("the body has both 'batch' and 'batchPercent'; send one of them");
         }
+        if (where.isPresent() && allMembers.orElse(false)) {
+            throw new BadRequestException("the body has both 'where' and 'allMembers'; send one of them");
+        }
         try {
             DeployOptions options = DeployOptions.defaults()
-                    .withManualPromotion(manualPromotion)
-                    .withBySite(bySite)
-                    .withRollbackOnFailure(!pauseOnFailure)
                     .withSupersede(supersede)
                     .withShared(shared)
                     .withUnshared(unshared.orElse(List.of()))
@@ -73,16 +77,28 @@ public record RolloutFields(
             options = batchPercent.map(options::withBatchPercent).orElse(options);
             options = maxFailures.map(options::withMaxFailures).orElse(options);
             options = minReachablePercent.map(options::withMinReachable).orElse(options);
-            return options.withInterval(duration(intervalMillis, options.interval()))
-                    .withMinHealthy(duration(minHealthyMillis, options.minHealthy()))
-                    .withBake(duration(bakeMillis, options.bake()))
-                    .withHealthTimeout(duration(healthTimeoutMillis, options.healthTimeout()));
+            options = manualPromotion.map(options::withManualPromotion).orElse(options);
+            options = bySite.map(options::withBySite).orElse(options);
+            options = pauseOnFailure
+                    .map(pause -> !pause)
+                    .map(options::withRollbackOnFailure)
+                    .orElse(options);
+            options = intervalMillis
+                    .map(Duration::ofMillis)
+                    .map(options::withInterval)
+                    .orElse(options);
+            options = minHealthyMillis
+                    .map(Duration::ofMillis)
+                    .map(options::withMinHealthy)
+                    .orElse(options);
+            options = healthTimeoutMillis
+                    .map(Duration::ofMillis)
+                    .map(options::withHealthTimeout)
+                    .orElse(options);
+            options = bakeMillis.map(Duration::ofMillis).map(options::withBake).orElse(options);
+            return allMembers.orElse(false) ? options.withAllMembers() : options;
         } catch (IllegalArgumentException e) {
             throw new BadRequestException(String.valueOf(e.getMessage()));
         }
-    }
-
-    private static Duration duration(Optional<Integer> millis, Duration fallback) {
-        return millis.map(Duration::ofMillis).orElse(fallback);
     }
 }

@@ -18,8 +18,11 @@ final class DeployArguments {
             names = "--where",
             paramLabel = "SELECTOR",
             description =
-                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: the environment's selector, or all members).")
+                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: the last selector in an environment or in strict mode, otherwise all members).")
     private List<String> where = List.of();
+
+    @Option(names = "--all-members", description = "Target all members, whatever the last selector was.")
+    private boolean allMembers;
 
     @Mixin
     private final RolloutArguments rollout = new RolloutArguments();
@@ -58,6 +61,9 @@ final class DeployArguments {
 
     /** Returns the options, or throws {@link ParameterException}. */
     DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory) {
+        if (allMembers && spec.commandLine().getParseResult().hasMatchedOption("--where")) {
+            throw new ParameterException(spec.commandLine(), "--all-members and --where exclude each other; omit one");
+        }
         try {
             DeployOptions options = rollout.applyTo(DeployOptions.defaults())
                     .withShared(shared)
@@ -65,9 +71,11 @@ final class DeployArguments {
                     .withSupersede(supersede)
                     .withMessage(message)
                     .withDirectory(directory.get());
-            return TargetOptions.selector(where, spec)
-                    .map(options::withSelector)
-                    .orElse(options);
+            return allMembers
+                    ? options.withAllMembers()
+                    : TargetOptions.selector(where, spec)
+                            .map(options::withSelector)
+                            .orElse(options);
         } catch (IllegalArgumentException e) {
             throw new ParameterException(spec.commandLine(), String.valueOf(e.getMessage()));
         }

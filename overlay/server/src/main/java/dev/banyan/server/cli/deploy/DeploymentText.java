@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Formats deployments. The details of one fit on a screen, however many members it has. */
 final class DeploymentText {
@@ -218,10 +219,12 @@ final class DeploymentText {
                         one.action(),
                         version(one.version()),
                         word(one.state()),
-                        one.author(),
+                        one.subject().isEmpty() ? one.author() : one.subject(),
                         one.created(),
                         one.selector(),
-                        one.message())));
+                        Stream.of(one.message(), one.job())
+                                .filter(text -> !text.isEmpty())
+                                .collect(Collectors.joining(" ")))));
         return table;
     }
 

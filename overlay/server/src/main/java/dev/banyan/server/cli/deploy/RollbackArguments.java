@@ -32,6 +32,9 @@ public final class RollbackArguments {
                     "Switch all members of a deployment at once, without draining them. Ends running hooks immediately.")
     private boolean now;
 
+    @Option(names = "--message", paramLabel = "TEXT", description = "A note for the history of a deployment.")
+    private @Nullable String message;
+
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
@@ -101,6 +104,7 @@ public final class RollbackArguments {
                         + " in the meantime, so nothing was rolled back; check 'banyan deployments'");
             }
         }
-        return client.command(name, "rollback", DeploymentRollbackRequest.of(now, version, where));
+        return client.command(
+                name, "rollback", DeploymentRollbackRequest.of(now, version, where, Optional.ofNullable(message)));
     }
 }

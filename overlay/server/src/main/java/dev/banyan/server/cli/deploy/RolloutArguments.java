@@ -26,7 +26,7 @@ final class RolloutArguments {
             names = "--canary",
             paramLabel = "N",
             description = "Activate this many members first, and continue only if they are healthy.")
-    private int canary;
+    private @Nullable Integer canary;
 
     @Option(
             names = "--batch",
@@ -40,18 +40,18 @@ final class RolloutArguments {
             paramLabel = "TIME",
             converter = DurationConverter.class,
             description = "Wait this long between waves.")
-    private Duration interval = Duration.ZERO;
+    private @Nullable Duration interval;
 
     @Option(
             names = "--promote",
             paramLabel = "MODE",
             description = "'manual': hold after the canaries until 'banyan deployments resume' (default: auto).")
-    private Promotion promotion = Promotion.auto;
+    private @Nullable Promotion promotion;
 
     @Option(
             names = "--by-site",
             description = "Finish one site before starting the next. By default, each wave is spread over the sites.")
-    private boolean bySite;
+    private @Nullable Boolean bySite;
 
     @Option(
             names = "--min-healthy",
@@ -59,34 +59,34 @@ final class RolloutArguments {
             converter = DurationConverter.class,
             description =
                     "How long a member's banyan.receive.health-check must pass without interruption (default: 5s).")
-    private Duration minHealthy = DeployOptions.defaults().minHealthy();
+    private @Nullable Duration minHealthy;
 
     @Option(
             names = "--health-timeout",
             paramLabel = "TIME",
             converter = DurationConverter.class,
             description = "How long the health check may fail after the hook, while the service starts (default: 1m).")
-    private Duration healthTimeout = DeployOptions.defaults().healthTimeout();
+    private @Nullable Duration healthTimeout;
 
     @Option(
             names = "--bake",
             paramLabel = "TIME",
             converter = DurationConverter.class,
             description = "Keep counting failures this long after the last wave, before the version becomes stable.")
-    private Duration bake = Duration.ZERO;
+    private @Nullable Duration bake;
 
     @Option(
             names = "--max-failures",
             paramLabel = "N",
             description = "Stop when more than this many members have failed (default: 0).")
-    private int maxFailures;
+    private @Nullable Integer maxFailures;
 
     @Option(
             names = "--on-failure",
             paramLabel = "ACTION",
             description =
                     "'rollback': return the activated members to the stable version; 'pause': leave them (default: rollback).")
-    private OnFailure onFailure = OnFailure.rollback;
+    private @Nullable OnFailure onFailure;
 
     @Option(
             names = "--min-reachable",
@@ -94,20 +94,20 @@ final class RolloutArguments {
             description = "Pause while fewer than this share of the known targets respond (default: 50%%).")
     private @Nullable String minReachable;
 
-    /** Applies the options, or throws {@link IllegalArgumentException}. */
+    /** Applies the options that were given, or throws {@link IllegalArgumentException}. */
     DeployOptions applyTo(DeployOptions base) {
-        if (promotion == Promotion.manual && canary == 0) {
+        if (promotion == Promotion.manual && (canary == null || canary == 0)) {
             throw new IllegalArgumentException("--promote manual holds after the canaries; add --canary 1");
         }
-        DeployOptions options = base.withCanary(canary)
-                .withInterval(interval)
-                .withManualPromotion(promotion == Promotion.manual)
-                .withBySite(bySite)
-                .withMinHealthy(minHealthy)
-                .withHealthTimeout(healthTimeout)
-                .withBake(bake)
-                .withMaxFailures(maxFailures)
-                .withRollbackOnFailure(onFailure == OnFailure.rollback);
+        DeployOptions options = canary == null ? base : base.withCanary(canary);
+        options = interval == null ? options : options.withInterval(interval);
+        options = promotion == null ? options : options.withManualPromotion(promotion == Promotion.manual);
+        options = bySite == null ? options : options.withBySite(bySite);
+        options = minHealthy == null ? options : options.withMinHealthy(minHealthy);
+        options = healthTimeout == null ? options : options.withHealthTimeout(healthTimeout);
+        options = bake == null ? options : options.withBake(bake);
+        options = maxFailures == null ? options : options.withMaxFailures(maxFailures);
+        options = onFailure == null ? options : options.withRollbackOnFailure(onFailure == OnFailure.rollback);
         if (batch != null) {
             Matcher amount = amount(batch, "--batch must be a number of members or a percentage, such as 5 or 25%");
             int value = Integer.parseInt(amount.group(1));

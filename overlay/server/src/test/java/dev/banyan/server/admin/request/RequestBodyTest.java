@@ -62,12 +62,10 @@ class RequestBodyTest {
         assertWritten(SendRequest.of(Path.of("/app"), Optional.empty(), SendOptions.defaults()), "'file':'/app'");
         assertWritten(FetchRequest.of(uri, FetchOptions.defaults(), 0), "'url':'" + uri + "','position':0");
         assertWritten(PreloadRequest.of(uri, FetchOptions.defaults(), List.of(), 2), "'url':'" + uri + "','to':2");
-        assertWritten(DeploymentRollbackRequest.of(false, Optional.empty(), Optional.empty()), "");
+        assertWritten(DeploymentRollbackRequest.of(false, Optional.empty(), Optional.empty(), Optional.empty()), "");
         assertWritten(
                 DeployRequest.of(Path.of("/app"), "shop", DeployOptions.defaults(), false),
-                "'canary':0,'intervalMillis':0,'manualPromotion':false,'bySite':false,'minHealthyMillis':5000,"
-                        + "'healthTimeoutMillis':60000,'maxFailures':0,'pauseOnFailure':false,'minReachablePercent':50,"
-                        + "'supersede':false,'shared':[],'message':'','file':'/app','name':'shop','dryRun':false");
+                "'supersede':false,'shared':[],'message':'','file':'/app','name':'shop','dryRun':false");
     }
 
     @Test
@@ -78,6 +76,7 @@ class RequestBodyTest {
                 .withBatchPercent(2)
                 .withInterval(Duration.ofMillis(3))
                 .withManualPromotion(true)
+                .withBySite(false)
                 .withMinHealthy(Duration.ofMillis(4))
                 .withHealthTimeout(Duration.ofMillis(5))
                 .withMaxFailures(6)

@@ -1,0 +1,11 @@
+package dev.banyan.overlay;
+
+/** A command would affect members outside {@link Requester#limit}. Nothing has changed. */
+public final class OutsideLimitException extends OverlayException {
+    private static final long serialVersionUID = 1;
+
+    /** Creates an exception with a message for the user. */
+    public OutsideLimitException(String message) {
+        super(message);
+    }
+}

@@ -1,0 +1,98 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.OutsideLimitException;
+import dev.banyan.overlay.Requester;
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.Attribution;
+import dev.banyan.overlay.deploy.core.Commands;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.digest.Sha256;
+import java.security.SecureRandom;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * One command on a deployment, and the restrictions of the client that has sent it. The checks throw {@link OutsideLimitException}.
+ *
+ * @param requestId the ID of the generation, if the command adds one; the same for each repetition of a remote request
+ * @param limit the selector of the members that the command may affect; empty for all
+ */
+record CommandCall(
+        DeploymentKey key,
+        String requestId,
+        boolean isRemote,
+        boolean isStrict,
+        String limit,
+        Attribution attribution) {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    /** @param verb distinguishes the commands that a client sends with one request key */
+    static CommandCall of(DeploymentKey key, String verb, Optional<Requester> requester, DeploySettings settings) {
+        String random = HexFormat.of().toHexDigits(RANDOM.nextLong());
+        return requester
+                .map(client -> new CommandCall(
+                        key,
+                        client.requestKey().isEmpty() ? random : derivedId(key, verb, client),
+                        true,
+                        true,
+                        client.limit().map(Selector::toString).orElse(""),
+                        new Attribution(client.subject(), client.job())))
+                .orElseGet(() -> new CommandCall(key, random, false, settings.strict(), "", Attribution.NONE));
+    }
+
+    private static String derivedId(DeploymentKey key, String verb, Requester client) {
+        byte[] request = new FieldWriter()
+                .text(key.encoded())
+                .text(verb)
+                .text(client.subject())
+                .text(client.requestKey())
+                .toBytes();
+        return HexFormat.of().formatHex(Sha256.create().digest(request), 0, Long.BYTES);
+    }
+
+    Commands.Stamp stamp(String message) {
+        return new Commands.Stamp(requestId, System.currentTimeMillis(), message);
+    }
+
+    /** Restricts a selector to the limit. */
+    String bounded(String selector) {
+        if (Selectors.contradict(selector, limit) && !limit.isEmpty()) {
+            throw new OutsideLimitException("the selector " + selector + " excludes the permitted members (" + limit
+                    + "); change or omit --where");
+        }
+        return Selectors.implies(selector, limit) ? selector : Selectors.both(limit, selector);
+    }
+
+    /** Checks that a generation concerns only permitted members. A command that replaces it would change the desired state of the others. */
+    void requireWithinLimit(Generation generation) {
+        for (String selector :
+                List.of(generation.selector(), generation.intent().scope())) {
+            if (!Selectors.implies(selector, limit)) {
+                throw new OutsideLimitException(key + " is deployed to " + Selectors.text(selector)
+                        + ", but this client may only affect " + limit
+                        + "; use another environment, or have an administrator deploy it once with --where " + limit);
+            }
+        }
+    }
+
+    /** Attributes the result of a command. A rollback or abort restores an earlier selector, which must not exceed the limit either. */
+    Generation complete(Ledger before, Generation result) {
+        Intent intent = result.intent();
+        if (!isRemote) {
+            return result;
+        }
+        Generation completed = before.find(result.id()).isPresent()
+                ? result
+                : new Generation(
+                        intent.withSelectors(bounded(intent.selector()), bounded(intent.stableSelector()))
+                                .with(attribution),
+                        result.progress());
+        requireWithinLimit(completed);
+        return completed;
+    }
+}

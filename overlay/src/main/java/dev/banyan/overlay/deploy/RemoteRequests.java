@@ -1,0 +1,98 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.DeploymentBusyException;
+import dev.banyan.overlay.deploy.core.Attribution;
+import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.RequestQueue;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Queues the deployments of remote clients, and executes a repeated request only once. Thread-safe; no method blocks. */
+final class RemoteRequests {
+    /** Results that are remembered. Requests that have added a generation are also recognised by its ID, for as long as the history has it. */
+    private static final int RESULTS_MAX = 1000;
+
+    private final DeployContext context;
+
+    // Guarded by this object.
+    private final Map<DeploymentKey, RequestQueue> queues = new HashMap<>();
+    private final Map<String, CompletableFuture<OperatorCommands.Started>> results = new LinkedHashMap<>();
+
+    RemoteRequests(DeployContext context) {
+        this.context = context;
+    }
+
+    /** Executes a command, unless the same request is executing or has succeeded. */
+    CompletableFuture<OperatorCommands.Started> once(
+            CommandCall call, Supplier<CompletableFuture<OperatorCommands.Started>> command) {
+        if (!call.isRemote()) {
+            return command.get();
+        }
+        DeploymentKey key = call.key();
+        String id = call.requestId();
+        CompletableFuture<OperatorCommands.Started> result = new CompletableFuture<>();
+        synchronized (this) {
+            CompletableFuture<OperatorCommands.Started> earlier = results.get(id);
+            if (earlier != null) {
+                return earlier.copy();
+            }
+            if (context.trusted(key).find(id).isPresent()) {
+                return CompletableFuture.completedFuture(new OperatorCommands.Started(id, List.of()));
+            }
+            results.put(id, result);
+            if (results.size() > RESULTS_MAX) {
+                results.remove(results.keySet().iterator().next());
+            }
+        }
+        var unused = CompletableFuture.completedFuture(command)
+                .thenCompose(Supplier::get)
+                .whenComplete((started, failure) -> {
+                    ended(key, id, failure);
+                    if (failure == null) {
+                        result.complete(started);
+                    } else {
+                        result.completeExceptionally(failure);
+                    }
+                });
+        return result.copy();
+    }
+
+    private synchronized void ended(DeploymentKey key, String id, @Nullable Throwable failure) {
+        if (failure != null) {
+            results.remove(id);
+        }
+        RequestQueue queue = queues.get(key);
+        if (queue != null && !(failure != null && failure.getCause() instanceof DeploymentBusyException)) {
+            queue.remove(id);
+        }
+        queues.values().removeIf(one -> one.isEmpty(context.host().nowNanos()));
+    }
+
+    /** Throws {@link DeploymentBusyException} unless a deployment, which {@link #once} is executing, may start now. */
+    synchronized void requireTurn(CommandCall call) {
+        DeploymentKey key = call.key();
+        Optional<Generation> running =
+                context.trusted(key).live().filter(head -> head.phase().isDriven());
+        int ahead = queues.computeIfAbsent(key, any -> new RequestQueue())
+                .poll(context.host().nowNanos(), call.requestId(), running.isPresent());
+        if (running.isPresent() || ahead > 0) {
+            String queued = ahead == 1 ? "1 earlier request" : ahead + " earlier requests";
+            throw new DeploymentBusyException(key + " is busy with "
+                    + running.map(head -> describe(head) + (ahead == 0 ? "" : " and " + queued))
+                            .orElse(queued));
+        }
+    }
+
+    private static String describe(Generation running) {
+        Attribution by = running.intent().attribution();
+        return "generation " + running.intent().number() + " from "
+                + (by.subject().isEmpty() ? running.intent().author() : by.subject())
+                + (by.job().isEmpty() ? "" : " (" + by.job() + ")");
+    }
+}

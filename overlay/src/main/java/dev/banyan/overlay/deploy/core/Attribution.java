@@ -1,0 +1,11 @@
+package dev.banyan.overlay.deploy.core;
+
+/**
+ * The remote client for which a node has executed a command.
+ *
+ * @param job empty if the client is no CI job
+ */
+public record Attribution(String subject, String job) {
+    /** The attribution of a local command. */
+    public static final Attribution NONE = new Attribution("", "");
+}
