@@ -253,7 +253,7 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void inspect(long number, Content content, boolean verify) {
-        Callbacks.POOL.execute(() -> {
+        Runnable inspection = () -> {
             Inspection result = inspection(content, verify);
             input(() -> {
                 // The pins could not be stored while the name had no version.
@@ -262,7 +262,9 @@ final class FollowerRunner implements Follower.Actions {
                 }
                 follower.inspected(number, result);
             });
-        });
+        };
+        // After this step has pinned the version, so that pruning cannot delete one that the inspection has found.
+        context.thread().execute(() -> Callbacks.POOL.execute(inspection));
     }
 
     private Inspection inspection(Content content, boolean verify) {

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The versions that have just been stored or chosen, and are not yet current or pinned. Pruning spares them by their time of use, which eviction
- * ignores. Shared by all nodes of the JVM; thread-safe.
+ * The versions that have just been stored or chosen, and are not yet current or pinned. Their time of use does not protect them: eviction ignores it, and
+ * the node's clock can jump or differ from that of the file system. Shared by all nodes of the JVM; thread-safe.
  */
 final class AwaitedVersions {
     /** When each version was chosen, by its directory. Entries expire after {@link History#GRACE}. */

@@ -309,6 +309,7 @@ public final class Versions {
         Path receiveDirectory = parent.resolve("..").normalize();
         AtomicFile.at(target, opener).linkTo(receiveDirectory.relativize(version.linkTarget()), link);
         AwaitedVersions.remove(version);
+        replaced.ifPresent(AwaitedVersions::remove);
         try {
             save(next);
         } catch (IOException e) {
@@ -349,7 +350,7 @@ public final class Versions {
             List<StoredVersion> all = all();
             resetFutureUses(all, now);
             if (!isCurrentUnreadable(all)) {
-                for (StoredVersion version : unpinned(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
+                for (StoredVersion version : unclaimed(all, historyOf(all).prunable(now.toEpochMilli()), pins)) {
                     if (open.get().uses(version.files())) {
                         isDone = false;
                         continue;
@@ -416,9 +417,8 @@ public final class Versions {
         boolean isVacated = holdsImages()
                 || history.current().isEmpty()
                 || history.goodNumbers().indexOf(history.currentNumber()) == 0;
-        return unpinned(all, history.surplus(), pins).stream()
-                .filter(version ->
-                        !AwaitedVersions.contains(version) && !open.get().uses(version.files()))
+        return unclaimed(all, history.surplus(), pins).stream()
+                .filter(version -> !open.get().uses(version.files()))
                 .filter(version -> isVacated
                         || open.get().isComplete()
                         || version.lastUse().plus(History.GRACE).isBefore(now))
@@ -447,19 +447,21 @@ public final class Versions {
         return StoredImages.isName(String.valueOf(target.getFileName()));
     }
 
-    private List<StoredVersion> unpinned(List<StoredVersion> all, List<Version> candidates, Pins pins)
+    /** The candidates that are neither pinned nor awaited. */
+    private List<StoredVersion> unclaimed(List<StoredVersion> all, List<Version> candidates, Pins pins)
             throws IOException {
-        List<StoredVersion> unpinned = new ArrayList<>();
+        List<StoredVersion> unclaimed = new ArrayList<>();
         for (Version candidate : candidates) {
-            unpinned.add(numbered(all, candidate.number()));
+            unclaimed.add(numbered(all, candidate.number()));
         }
         for (VersionId id : pins.of(layout)) {
             bestOf(all, id).ifPresent(pinned -> {
                 AwaitedVersions.remove(pinned);
-                unpinned.removeIf(version -> version.number() == pinned.number());
+                unclaimed.removeIf(version -> version.number() == pinned.number());
             });
         }
-        return unpinned;
+        unclaimed.removeIf(AwaitedVersions::contains);
+        return unclaimed;
     }
 
     /** The copy of a deployed version to use: one that is not known to be modified, then the current one, then the newest. */

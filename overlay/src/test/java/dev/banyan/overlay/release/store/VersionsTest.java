@@ -81,6 +81,18 @@ class VersionsTest {
     }
 
     @Test
+    void aClockThatJumpsAheadDoesNotPruneAVersionThatAwaitsItsFirstActivation() throws IOException {
+        send(1, 0);
+        Versions deployed = new Versions(in.resolve("shop"), FileOpener.SYSTEM);
+        StoredVersion arrived = deployed.add(
+                Files.createDirectory(in.resolve("holder")), versions.get(1).metadata());
+
+        deployed.sweep(Instant.now().plus(Duration.ofHours(1)), Pins.NONE, List.of());
+
+        assertThat(arrived.directory()).exists();
+    }
+
+    @Test
     void aClockThatWasAheadDoesNotStopThePruning() throws IOException {
         send(1, 2);
         send(2, 2);
