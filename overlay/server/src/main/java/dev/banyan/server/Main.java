@@ -6,6 +6,7 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.Failures;
 import dev.banyan.server.cli.LogLevel;
 import dev.banyan.server.cli.OwnLogging;
+import dev.banyan.server.cli.access.AccessCommand;
 import dev.banyan.server.cli.deploy.DeployCommand;
 import dev.banyan.server.cli.deploy.DeploymentsCommand;
 import dev.banyan.server.cli.download.GetCommand;
@@ -92,6 +93,7 @@ public final class Main implements Runnable {
                         .with("init", InitCommand.class)
                         .with("token", TokenCommand.class)
                         .with("join", JoinCommand.class)
+                        .with("access", AccessCommand.class)
                         .with("node", NodeCommand.class)
                         .with("revoke", RevokeCommand.class)
                         .with("reload", ReloadCommand.class)

@@ -42,6 +42,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.util.IPAddress;
 
 /**
  * A CA that signs node certificates.
@@ -80,7 +81,7 @@ public record CertificateAuthority(Signer signer) {
      *
      * @param cluster part of the subject; a random suffix distinguishes CAs of one cluster, since two are trusted during a rotation
      */
-    static CertificateAuthority create(String cluster, Duration lifetime, Instant now) {
+    public static CertificateAuthority create(String cluster, Duration lifetime, Instant now) {
         X500Name name = name(cluster, " authority " + new BigInteger(MARK_BITS, new SecureRandom()).toString(16))
                 .build();
         return new CertificateAuthority(selfSigned(
@@ -175,6 +176,39 @@ public record CertificateAuthority(Signer signer) {
         return Stream.concat(
                         Stream.of(issued), signer.chain().stream().filter(ca -> !CertificateChain.hasIssued(ca, ca)))
                 .toList();
+    }
+
+    /**
+     * Issues a certificate for a TLS server. Never call this on a cluster's CA, where each host name would be a node name.
+     *
+     * @param hosts host names and IP addresses, in addition to the node's name
+     */
+    public X509Certificate issueForHosts(String node, List<String> hosts, PublicKey key, Instant from, Instant until) {
+        GeneralName[] names = Stream.concat(
+                        Stream.of(new GeneralName(GeneralName.dNSName, node)),
+                        hosts.stream()
+                                .map(host -> new GeneralName(
+                                        IPAddress.isValid(host) ? GeneralName.iPAddress : GeneralName.dNSName, host)))
+                .distinct()
+                .toArray(GeneralName[]::new);
+        X509v3CertificateBuilder builder = new JcaX509v3CertificateBuilder(
+                certificate(),
+                serial(),
+                Date.from(from),
+                Date.from(until),
+                name(node, "").build(),
+                key);
+        return sign(
+                builder,
+                key,
+                extensions -> extensions
+                        .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
+                        .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
+                        .addExtension(
+                                Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
+                        .addExtension(Extension.authorityKeyIdentifier, false, keyIdentifier())
+                        .addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names)),
+                signer.key());
     }
 
     /** RFC 5280, 4.2.1.2: the CA's subject key identifier, however it was derived. */

@@ -2,17 +2,23 @@ package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.MetricsSettings;
 import dev.banyan.server.issuer.IssuerSettings;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.tree.config.Section;
+import java.util.Optional;
 
 /** The settings that only a standalone node reads. The library accepts their keys but does not validate their values. */
 public record ServerSettings(
-        AdminSettings admin, MirrorSettings mirror, MetricsSettings metrics, IssuerSettings issuer) {
+        AdminSettings admin,
+        MirrorSettings mirror,
+        MetricsSettings metrics,
+        IssuerSettings issuer,
+        Optional<RemoteSettings> remote) {
     /**
-     * Reads the sections {@code admin}, {@code mirror}, {@code metrics} and {@code issuer}.
+     * Reads the sections {@code admin}, {@code mirror}, {@code metrics}, {@code issuer} and {@code remote}.
      *
      * @throws com.typesafe.config.ConfigException for the first invalid setting
      */
@@ -22,7 +28,8 @@ public record ServerSettings(
                 AdminSettings.from(banyan.section("admin")),
                 MirrorSettings.from(banyan.section("mirror")),
                 MetricsSettings.from(banyan.section("metrics")),
-                IssuerSettings.from(banyan.section("issuer")));
+                IssuerSettings.from(banyan.section("issuer")),
+                RemoteSettings.from(banyan));
     }
 
     /**

@@ -69,6 +69,7 @@ public final class StandaloneNode implements AutoCloseable {
     private final TopicGateway topics;
     private @Nullable AdminServer admin;
     private @Nullable MirrorServer mirror;
+    private volatile @Nullable RemotePort remote;
     private Optional<MetricsServer> metrics = Optional.empty();
     private Optional<IssuerService> issuer = Optional.empty();
     /** As {@link #ended}. */
@@ -94,6 +95,10 @@ public final class StandaloneNode implements AutoCloseable {
                     ServerSettings.from(settings).issuer(),
                     adminSettings.requestTimeout());
             reloadRecords();
+            RemotePort port = remote;
+            if (port != null) {
+                port.reload();
+            }
             return report;
         });
         this.topics = new TopicGateway(backend, topicTokens);
@@ -114,6 +119,9 @@ public final class StandaloneNode implements AutoCloseable {
         NodeConfig.prepareDirectories(settings);
         // Before anything else starts: a node that has joined its cluster and cannot stay would be missed there.
         AdminServer.requireFreePort(server.admin());
+        if (server.remote().isPresent()) {
+            RemotePort.check(server.remote().get(), settings);
+        }
         TracingSettings tracing =
                 TracingSettings.from(Section.at(settings.config(), "banyan").section("tracing"), System.getenv());
         Optional<IssuerService> issuer =
@@ -136,6 +144,9 @@ public final class StandaloneNode implements AutoCloseable {
             standalone.startIssuer(() -> issuer, server.issuer(), ControlSystem.START_TIMEOUT);
             standalone.metrics = MetricsServer.start(server.metrics(), standalone.backend);
             var unused = node.ended().whenComplete((done, failure) -> standalone.closeServices());
+            if (server.remote().isPresent()) {
+                standalone.remote = RemotePort.open(server.remote().get(), server.admin(), node, standalone.backend);
+            }
             node.followControl(standalone::serveAdmin);
             standalone.group.history().onReceived(StandaloneNode::logFile);
             standalone.group.history().onTransferEnd(StandaloneNode::logEnd);
@@ -290,12 +301,14 @@ public final class StandaloneNode implements AutoCloseable {
     /** Returns one line with the node's name, group and addresses. */
     public synchronized String summary() {
         AdminServer running = admin;
+        RemotePort port = remote;
         String addresses = node.settings().edge().isEdge() ? "edge" : "control " + node.controlAddress();
         return "node " + node.name() + " of group " + group.name() + ": " + addresses + ", data " + node.dataAddress()
                 + (running == null
                         ? ""
                         : ", admin http://" + running.address().getHostString() + ":"
-                                + running.address().getPort());
+                                + running.address().getPort())
+                + (port == null ? "" : ", remote " + port.url());
     }
 
     /**

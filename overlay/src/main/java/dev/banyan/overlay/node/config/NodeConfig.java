@@ -158,6 +158,11 @@ public final class NodeConfig {
         defaults.put(ROOT + ".mirror.serve-public-tags", false);
         defaults.put(ROOT + ".admin.subscriber-limit", TopicSettings.HTTP_SUBSCRIBER_LIMIT);
         defaults.put(ROOT + ".admin.topic-tokens-file", "");
+        defaults.put(ROOT + ".remote.addresses", List.of());
+        defaults.put(ROOT + ".remote.certificate", "");
+        defaults.put(ROOT + ".remote.host", "");
+        defaults.put(ROOT + ".remote.key", "");
+        defaults.put(ROOT + ".remote.port", 0);
         return defaults;
     }
 

@@ -2,9 +2,12 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.server.admin.AdminSettings;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -18,12 +21,14 @@ import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 import org.apache.pekko.japi.Pair;
 import org.apache.pekko.stream.Attributes;
+import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
 import org.apache.pekko.stream.TLSProtocol.SslTlsInbound;
 import org.apache.pekko.stream.TLSProtocol.SslTlsOutbound;
 import org.apache.pekko.stream.javadsl.BidiFlow;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.stream.javadsl.Keep;
+import org.apache.pekko.stream.javadsl.TLS;
 import org.apache.pekko.stream.javadsl.Tcp;
 import org.apache.pekko.stream.scaladsl.TLSPlacebo;
 import org.apache.pekko.util.ByteString;
@@ -44,7 +49,8 @@ final class AdminHttp {
 
     private final ActorSystem<?> system;
     private final ServerSettings settings;
-    private final AdminRoutes routes;
+    private final PortRoutes routes;
+    private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport;
     private final ConnectionLog log;
     private final MasterServerTerminator terminators;
     private final Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler;
@@ -52,7 +58,10 @@ final class AdminHttp {
     /** Lets a failure reach the handler before the cancellation that it causes. */
     private final Attributes delayedCancellation;
 
-    AdminHttp(ActorSystem<?> system, AdminSettings admin, AdminRoutes routes) {
+    /** @param tls creates the engine of each connection; empty for plain HTTP */
+    AdminHttp(ActorSystem<?> system, AdminSettings admin, PortRoutes routes, Optional<Supplier<SSLEngine>> tls) {
+        this.transport =
+                tls.map(engines -> TLS.create(engines, TLSClosing.eagerClose())).orElse(PLAIN_TEXT);
         this.system = system;
         this.settings =
                 (ServerSettings) HttpSettings.of(admin, system.settings().config());
@@ -79,15 +88,15 @@ final class AdminHttp {
     CompletionStage<Done> serve(Tcp.IncomingConnection connection) {
         BidiFlow<HttpResponse, SslTlsOutbound, SslTlsInbound, HttpRequest, NotUsed> protocol = ((HttpExt)
                         Http.get(system))
-                .serverLayer(settings, Option.apply(connection.remoteAddress()), log, false)
+                .serverLayer(settings, Option.apply(connection.remoteAddress()), log, transport != PLAIN_TEXT)
                 .asJava();
-        return handler.join(protocol.atop(PLAIN_TEXT))
+        return handler.join(protocol.atop(transport))
                 .watchTermination((running, closed) -> {
                     terminators.registerConnection(running.second(), system.executionContext());
                     closed.whenComplete((done, failure) -> terminators.removeConnection(running.second()));
                     return running.first();
                 })
-                .join(connection.flow())
+                .join(routes.supervised(connection))
                 .addAttributes(delayedCancellation)
                 .run(system)
                 .exceptionally(failure -> Done.getInstance());

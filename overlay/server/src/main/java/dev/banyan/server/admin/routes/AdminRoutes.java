@@ -52,7 +52,7 @@ import org.apache.pekko.http.javadsl.server.Route;
 import org.jspecify.annotations.Nullable;
 
 /** Routes the requests of the admin API and checks their authorization. */
-final class AdminRoutes extends AllDirectives {
+final class AdminRoutes extends AllDirectives implements PortRoutes {
     private static final String LIMIT = "limit";
     private static final int LIMIT_DEFAULT = 100;
     private static final int LIMIT_MAX = 1000;
@@ -111,8 +111,8 @@ final class AdminRoutes extends AllDirectives {
         this.errors = new ErrorResponses(settings);
     }
 
-    /** Returns the complete route, which turns all rejections and exceptions into responses. */
-    Route sealed() {
+    @Override
+    public Route sealed() {
         Route guarded = extractRequest(request -> {
             peer(request).ifPresent(gate::requested);
             Optional<TopicAccess> application = bearer(request).flatMap(topicTokens::find);
@@ -132,13 +132,13 @@ final class AdminRoutes extends AllDirectives {
                 () -> guarded.seal(errors.ofRejections(), errors.ofExceptions()));
     }
 
-    /** As {@link OpenStreams#webSocketsClosed}. */
-    CompletableFuture<Void> webSocketsClosed() {
+    @Override
+    public CompletableFuture<Void> webSocketsClosed() {
         return streams.webSocketsClosed();
     }
 
-    /** See {@link OpenStreams#drained}. */
-    CompletableFuture<Done> streamsDrained(Duration timeout) {
+    @Override
+    public CompletableFuture<Done> streamsDrained(Duration timeout) {
         return streams.drained(timeout).thenCombine(subscribing.drained(timeout), (first, second) -> first);
     }
 
@@ -564,7 +564,7 @@ final class AdminRoutes extends AllDirectives {
                                 .map(read -> Scope.READING));
     }
 
-    private static Optional<String> bearer(HttpRequest request) {
+    static Optional<String> bearer(HttpRequest request) {
         return request.getHeader(Authorization.class)
                 .map(Authorization::credentials)
                 .filter(credentials -> credentials.scheme().equalsIgnoreCase("Bearer"))
@@ -592,7 +592,7 @@ final class AdminRoutes extends AllDirectives {
         gate.authenticatedWithin(peer, HttpSettings.restrictedConnectionsMax(settings));
     }
 
-    private static Optional<InetSocketAddress> peer(HttpRequest request) {
+    static Optional<InetSocketAddress> peer(HttpRequest request) {
         return request.getAttribute(AttributeKeys.remoteAddress)
                 .flatMap(remote -> remote.getAddress().map(host -> new InetSocketAddress(host, remote.getPort())));
     }
@@ -608,19 +608,23 @@ final class AdminRoutes extends AllDirectives {
         return parameters(List.of(), none -> inner.get());
     }
 
-    /** Rejects unknown and repeated parameters, so that a misspelt one is not ignored. */
     private Route parameters(List<String> known, Function<Map<String, List<String>>, Route> inner) {
         return parameterMultiMap(given -> {
-            given.forEach((name, values) -> {
-                if (!known.contains(name)) {
-                    throw new BadRequestException("unknown parameter " + BadRequestException.quoted(name)
-                            + (known.isEmpty() ? "; this path accepts no parameters" : "; this path accepts " + known));
-                }
-                if (values.size() > 1) {
-                    throw new BadRequestException("the parameter '" + name + "' is given " + values.size() + " times");
-                }
-            });
+            requireKnown(given, known);
             return inner.apply(given);
+        });
+    }
+
+    /** Rejects unknown and repeated parameters, so that a misspelt one is not ignored. */
+    static void requireKnown(Map<String, List<String>> given, List<String> known) {
+        given.forEach((name, values) -> {
+            if (!known.contains(name)) {
+                throw new BadRequestException("unknown parameter " + BadRequestException.quoted(name)
+                        + (known.isEmpty() ? "; this path accepts no parameters" : "; this path accepts " + known));
+            }
+            if (values.size() > 1) {
+                throw new BadRequestException("the parameter '" + name + "' is given " + values.size() + " times");
+            }
         });
     }
 }

@@ -2,7 +2,9 @@ package dev.banyan.server.admin.routes;
 
 import com.fasterxml.jackson.databind.util.ClassUtil;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.admission.PendingConnections;
 import dev.banyan.overlay.admission.PortGate;
+import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.AdminToken;
@@ -17,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.actor.CoordinatedShutdown;
@@ -31,7 +34,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The server of the admin API. It listens from the start, but loads Pekko HTTP and the routes only for its first connection, because most nodes of a
+ * The server of the admin port or the remote port. It listens from the start, but loads Pekko HTTP and the routes only for its first connection, because most nodes of a
  * fleet are rarely asked. Runs on the threads of its ActorSystem.
  */
 public final class AdminServer {
@@ -143,27 +146,65 @@ public final class AdminServer {
             ConsoleSessions sessions,
             TopicGateway topics,
             AdminBackend backend) {
+        return bind(
+                system,
+                adminPort(settings),
+                settings,
+                (address, gate) -> new AdminHttp(
+                        system,
+                        settings,
+                        new AdminRoutes(
+                                system,
+                                settings,
+                                token,
+                                sessions,
+                                topics,
+                                backend,
+                                new HostRule(settings.host(), address),
+                                gate),
+                        Optional.empty()));
+    }
+
+    /**
+     * Starts the server of the remote port, as {@link #start} does that of the admin port.
+     *
+     * @param admin provides the timeouts and limits
+     */
+    public static CompletionStage<AdminServer> startRemote(
+            ActorSystem<?> system, AdminSettings admin, RemoteGateway remote, AdminBackend backend) {
+        return bind(
+                system,
+                remotePort(remote.settings()),
+                admin,
+                (address, gate) -> new AdminHttp(
+                        system,
+                        admin,
+                        new RemoteRoutes(system, admin, remote, backend, gate),
+                        Optional.of(remote.tls()::newEngine)));
+    }
+
+    private static CompletionStage<AdminServer> bind(
+            ActorSystem<?> system,
+            Port port,
+            AdminSettings settings,
+            BiFunction<InetAddress, PortGate, AdminHttp> http) {
         InetAddress address;
         try {
-            address = InetAddress.getByName(settings.host());
+            address = InetAddress.getByName(port.host);
         } catch (UnknownHostException e) {
-            return CompletableFuture.failedFuture(cannotListen(settings, "the host is unknown", e));
+            return CompletableFuture.failedFuture(port.cannotListen("the host is unknown", e));
         }
-        PortGate gate = PortGate.forHttp("admin port", HttpSettings.idleTimeout(settings));
-        HostRule hosts = new HostRule(settings.host(), address);
-        Supplier<AdminHttp> factory = () -> new AdminHttp(
-                system, settings, new AdminRoutes(system, settings, token, sessions, topics, backend, hosts, gate));
-        AdminServer server = new AdminServer(gate, factory);
+        PortGate gate = PortGate.forHttp(port.section + " port", HttpSettings.idleTimeout(settings));
+        AdminServer server = new AdminServer(gate, () -> http.apply(address, gate));
         int backlog = system.settings().config().getInt("pekko.http.server.backlog");
         return Tcp.get(system)
-                .bind(address.getHostAddress(), settings.port(), backlog, List.of(gate), false, Optional.empty())
-                .mapAsyncUnordered(
-                        HttpSettings.connectionsMax(settings), connection -> server.accept(connection, system))
+                .bind(address.getHostAddress(), port.number, backlog, List.of(gate), false, Optional.empty())
+                .mapAsyncUnordered(port.connectionsMax, connection -> server.accept(connection, system))
                 .to(Sink.ignore())
                 .run(system)
-                .thenApply(port -> server.bound(port, system))
+                .thenApply(binding -> server.bound(binding, system))
                 .exceptionallyCompose(failure -> CompletableFuture.failedStage(
-                        cannotListen(settings, ClassUtil.getRootCause(failure).getMessage(), failure)));
+                        port.cannotListen(ClassUtil.getRootCause(failure).getMessage(), failure)));
     }
 
     /**
@@ -172,20 +213,49 @@ public final class AdminServer {
      * @throws OverlayException if the port cannot be bound
      */
     public static void requireFreePort(AdminSettings settings) {
-        try (ServerSocket probe = new ServerSocket()) {
-            probe.bind(new InetSocketAddress(settings.host(), settings.port()));
-        } catch (IOException e) {
-            throw cannotListen(settings, ClassUtil.getRootCause(e).getMessage(), e);
-        }
+        adminPort(settings).requireFree();
     }
 
-    private static OverlayException cannotListen(AdminSettings settings, @Nullable String why, Throwable cause) {
-        return new OverlayException(
-                "the admin API cannot listen on " + settings.host() + ":" + settings.port()
-                        + " (banyan.admin.host, banyan.admin.port): " + why
-                        + "; check that the port is free and the address belongs to this machine,"
-                        + " or set port 0 for any free port",
-                cause);
+    /** As {@link #requireFreePort(AdminSettings)}, for the remote port. */
+    public static void requireFreeRemotePort(RemoteSettings settings) {
+        remotePort(settings).requireFree();
+    }
+
+    private static Port adminPort(AdminSettings settings) {
+        return new Port(
+                "admin",
+                settings.host(),
+                settings.port(),
+                HttpSettings.connectionsMax(settings),
+                ", or set port 0 for any free port");
+    }
+
+    private static Port remotePort(RemoteSettings settings) {
+        return new Port(
+                "remote",
+                settings.host(),
+                settings.port(),
+                RemoteRoutes.CONNECTIONS_MAX + PendingConnections.LIMIT,
+                "");
+    }
+
+    /** @param section of the port's settings, below {@code banyan} */
+    private record Port(String section, String host, int number, int connectionsMax, String advice) {
+        void requireFree() {
+            try (ServerSocket probe = new ServerSocket()) {
+                probe.bind(new InetSocketAddress(host, number));
+            } catch (IOException e) {
+                throw cannotListen(ClassUtil.getRootCause(e).getMessage(), e);
+            }
+        }
+
+        OverlayException cannotListen(@Nullable String why, Throwable cause) {
+            return new OverlayException(
+                    "the " + section + " API cannot listen on " + host + ":" + number + " (banyan." + section
+                            + ".host, banyan." + section + ".port): " + why
+                            + "; check that the port is free and the address belongs to this machine" + advice,
+                    cause);
+        }
     }
 
     /** Returns the bound address. */

@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
@@ -85,6 +86,9 @@ final class ErrorResponses extends AllDirectives {
         Throwable cause = cause(failure);
         if (cause instanceof OverlayException rejection) {
             return conflict(rejection);
+        }
+        if (cause instanceof ForbiddenException) {
+            return Responses.error(StatusCodes.FORBIDDEN, String.valueOf(cause.getMessage()));
         }
         if (isShutdown(cause)) {
             return restarting();

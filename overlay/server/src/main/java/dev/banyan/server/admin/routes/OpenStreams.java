@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.time.Duration;
@@ -194,9 +195,11 @@ final class OpenStreams extends AllDirectives {
                 .build();
     }
 
-    private static String describe(Throwable failure) {
+    static String describe(Throwable failure) {
         Throwable cause = ErrorResponses.cause(failure);
-        if (cause instanceof OverlayException || cause instanceof BadRequestException) {
+        if (cause instanceof OverlayException
+                || cause instanceof BadRequestException
+                || cause instanceof ForbiddenException) {
             return String.valueOf(cause.getMessage());
         }
         if (ErrorResponses.isShutdown(cause)) {

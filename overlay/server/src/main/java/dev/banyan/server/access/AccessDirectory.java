@@ -1,0 +1,149 @@
+package dev.banyan.server.access;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.security.Signer;
+import dev.banyan.server.ca.CertificateAuthority;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The files of the remote port in a state directory. The node reads a grant for each request, so a change by another
+ * process takes effect at once. Thread-safe; all methods block on the local disk.
+ */
+public record AccessDirectory(Path path) {
+    static final ObjectMapper JSON = JsonMapper.builder().build();
+
+    private static final int FORMAT = 1;
+    private static final String SUFFIX = ".json";
+    private static final Duration AUTHORITY_LIFETIME = Duration.ofDays(20 * 365);
+    private static final int SECRET_BYTES = 32;
+
+    /** A file lock excludes only other processes. */
+    private static final Object PROCESS_LOCK = new Object();
+
+    private record Stored(int format, Grant grant) {}
+
+    /** Work on the files. */
+    public interface Change<T> {
+        /** Does the work. */
+        T run() throws IOException;
+    }
+
+    /** Returns the directory of a node. */
+    public static AccessDirectory in(Path stateDirectory) {
+        return new AccessDirectory(stateDirectory.toAbsolutePath().normalize().resolve("access"));
+    }
+
+    /** Returns 256 random bits in hexadecimal digits. */
+    public static String newSecret() {
+        byte[] bits = new byte[SECRET_BYTES];
+        new SecureRandom().nextBytes(bits);
+        return HexFormat.of().formatHex(bits);
+    }
+
+    /** Reads a grant, which may have expired; empty if there is none with this name. */
+    public Optional<Grant> grant(String name) throws IOException {
+        if (!Grant.isName(name)) {
+            return Optional.empty();
+        }
+        Path file = file(name);
+        try {
+            JsonNode stored = JSON.readTree(Files.readAllBytes(file));
+            if (stored.path("format").asInt() > FORMAT) {
+                throw new IOException(file + " was written by a later release; upgrade, or remove the grant");
+            }
+            Stored read = JSON.treeToValue(stored, Stored.class);
+            if (read == null || read.grant() == null || !read.grant().name().equals(name)) {
+                throw new IOException(damaged(name));
+            }
+            return Optional.of(read.grant());
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (JsonProcessingException e) {
+            throw new IOException(damaged(name), e);
+        }
+    }
+
+    private String damaged(String name) {
+        return file(name) + " is damaged; run 'banyan access remove " + name + "' and create the grant again";
+    }
+
+    /** Reads all grants, sorted by name. */
+    public List<Grant> grants() throws IOException {
+        List<Grant> grants = new ArrayList<>();
+        try (Stream<Path> files = Files.list(path.resolve("grants"))) {
+            for (Path file : files.sorted().toList()) {
+                String name = String.valueOf(file.getFileName());
+                if (name.endsWith(SUFFIX)) {
+                    grant(name.substring(0, name.length() - SUFFIX.length())).ifPresent(grants::add);
+                }
+            }
+        } catch (NoSuchFileException e) {
+            return List.of();
+        }
+        return grants;
+    }
+
+    /** Stores a grant, replacing any with its name. */
+    public void put(Grant grant) throws IOException {
+        SecretFiles.createDirectory(path);
+        SecretFiles.write(SecretFiles.Content.secret(
+                file(grant.name()), JSON.writeValueAsString(new Stored(FORMAT, grant)) + "\n"));
+    }
+
+    /** Removes a grant, and returns whether it existed. */
+    public boolean remove(String name) throws IOException {
+        return Grant.isName(name)
+                && Files.exists(file(name))
+                && AtomicFile.at(file(name)).delete();
+    }
+
+    private Path file(String grant) {
+        return path.resolve("grants").resolve(grant + SUFFIX);
+    }
+
+    /** Returns the CA that certifies the port's addresses, and creates it on first use. No node trusts it. */
+    CertificateAuthority authority(String node) throws IOException {
+        Path file = path.resolve("authority.pem");
+        return locked(() -> {
+            if (Files.notExists(file)) {
+                Signer created = CertificateAuthority.create(node + " remote", AUTHORITY_LIFETIME, Instant.now())
+                        .signer();
+                SecretFiles.write(SecretFiles.Content.of(file, created));
+            }
+            return new CertificateAuthority(Signer.read(file, file));
+        });
+    }
+
+    /** Runs a change while no other thread or process runs one. Not reentrant. */
+    public <T> T locked(Change<T> change) throws IOException {
+        synchronized (PROCESS_LOCK) {
+            SecretFiles.createDirectory(path);
+            Path lock = path.resolve("lock");
+            try (FileChannel channel = FileChannel.open(
+                    lock, StandardOpenOption.CREATE, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                SecretFiles.inheritOwner(lock);
+                channel.lock(); // Released with the channel.
+                return change.run();
+            }
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package dev.banyan.server.access;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.security.SecretFiles;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+
+/**
+ * The audit log of the remote port, in JSON lines. Each {@link Part} has its own files and size limit, so that a flood of
+ * refused requests cannot displace the record of what was done. Thread-safe; all methods block on the local disk.
+ */
+public final class AuditLog {
+    /** A part has its current file and one predecessor, each of at most this size. */
+    static final long FILE_BYTES_MAX = 8 << 20;
+
+    static final int ANONYMOUS_PER_MINUTE_MAX = 120;
+    static final int ANONYMOUS_PER_ADDRESS_AND_MINUTE_MAX = 20;
+
+    private static final int FORMAT = 1;
+    private static final long MINUTE_MILLIS = 60_000;
+
+    /** A group of files. */
+    public enum Part {
+        /** Changes of grants. Written by commands, under {@link AccessDirectory#locked}; only the node writes the others. */
+        GRANTS,
+        /** Actions that a grant allowed. */
+        ACTIONS,
+        /** Refusals of authenticated clients. */
+        REFUSALS,
+        /** Refusals of clients without valid credentials. Rate-limited. */
+        ANONYMOUS
+    }
+
+    private final Path directory;
+    private final long fileBytesMax;
+
+    // The anonymous entries of the current minute.
+    private final Map<String, Integer> countByAddress = new HashMap<>();
+    private long minute;
+    private int anonymousCount;
+    private long omittedCount;
+
+    public AuditLog(AccessDirectory access) {
+        this(access, FILE_BYTES_MAX);
+    }
+
+    AuditLog(AccessDirectory access, long fileBytesMax) {
+        this.directory = access.path().resolve("audit");
+        this.fileBytesMax = fileBytesMax;
+    }
+
+    /** Appends an entry. It survives a crash of the process, but is not synced to the disk. */
+    public synchronized void append(Part part, AuditEntry entry) throws IOException {
+        if (part != Part.ANONYMOUS || admit(entry)) {
+            write(part, entry);
+        }
+    }
+
+    private boolean admit(AuditEntry entry) throws IOException {
+        if (entry.timeMillis() / MINUTE_MILLIS != minute) {
+            minute = entry.timeMillis() / MINUTE_MILLIS;
+            countByAddress.clear();
+            anonymousCount = 0;
+            if (omittedCount > 0) {
+                String detail = omittedCount + " earlier requests without valid credentials were not logged";
+                omittedCount = 0;
+                write(
+                        Part.ANONYMOUS,
+                        new AuditEntry(
+                                entry.timeMillis(), "", "", "", "", "omitted", "", "", AuditEntry.REFUSED, detail));
+            }
+        }
+        if (anonymousCount < ANONYMOUS_PER_MINUTE_MAX
+                && countByAddress.merge(entry.address(), 1, Integer::sum) <= ANONYMOUS_PER_ADDRESS_AND_MINUTE_MAX) {
+            anonymousCount++;
+            return true;
+        }
+        omittedCount++;
+        return false;
+    }
+
+    private void write(Part part, AuditEntry entry) throws IOException {
+        ObjectNode json = AccessDirectory.JSON
+                .createObjectNode()
+                .put("format", FORMAT)
+                .put("time", Instant.ofEpochMilli(entry.timeMillis()).toString());
+        json.setAll(AccessDirectory.JSON.<ObjectNode>valueToTree(entry));
+        byte[] line = (json + "\n").getBytes(StandardCharsets.UTF_8);
+        Path file = file(part, "");
+        if (Files.exists(file) && Files.size(file) + line.length > fileBytesMax) {
+            AtomicFile.at(file(part, ".1")).moveFrom(file);
+        }
+        if (Files.notExists(file)) {
+            SecretFiles.write(SecretFiles.Content.secret(file, ""));
+        }
+        try (FileChannel channel =
+                FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+            ByteBuffer bytes = ByteBuffer.allocate(line.length + 1);
+            if (endsWithinLine(channel)) {
+                bytes.put((byte) '\n');
+            }
+            bytes.put(line).flip();
+            while (bytes.hasRemaining()) {
+                channel.write(bytes, channel.size());
+            }
+        }
+    }
+
+    /** After a power failure or on a full disk. */
+    private static boolean endsWithinLine(FileChannel channel) throws IOException {
+        ByteBuffer last = ByteBuffer.allocate(1);
+        return channel.size() > 0 && channel.read(last, channel.size() - 1) == 1 && last.get(0) != '\n';
+    }
+
+    /** Returns the entries of all parts, oldest first. Skips lines that were cut off. */
+    public List<AuditEntry> entries() throws IOException {
+        List<AuditEntry> entries = new ArrayList<>();
+        for (Part part : Part.values()) {
+            read(file(part, ".1"), entries);
+            read(file(part, ""), entries);
+        }
+        entries.sort(Comparator.comparingLong(AuditEntry::timeMillis));
+        return entries;
+    }
+
+    private static void read(Path file, List<AuditEntry> entries) throws IOException {
+        String text;
+        try {
+            text = new String(Files.readAllBytes(file), StandardCharsets.UTF_8);
+        } catch (NoSuchFileException e) {
+            return;
+        }
+        for (String line : text.lines().toList()) {
+            try {
+                entries.add(AccessDirectory.JSON
+                        .readerFor(AuditEntry.class)
+                        .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                        .readValue(line));
+            } catch (JsonProcessingException e) {
+                // The following lines are intact.
+            }
+        }
+    }
+
+    private Path file(Part part, String generation) {
+        return directory.resolve(part.name().toLowerCase(Locale.ROOT) + generation + ".jsonl");
+    }
+}

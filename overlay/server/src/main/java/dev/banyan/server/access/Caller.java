@@ -1,0 +1,113 @@
+package dev.banyan.server.access;
+
+import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.Selectors;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * An authenticated client of the remote port. The methods that start with {@code require} throw a {@link ForbiddenException}.
+ *
+ * @param subject the grant's name, followed by the identity from the ID token if the grant has an OIDC issuer
+ * @param job the URL or ID of the CI job; empty if unknown
+ * @param expiresMillis the end of the session or grant, since the epoch; 0 for never
+ */
+public record Caller(Grant grant, String subject, String job, long expiresMillis) {
+    /** Returns the holder of a grant's secret. */
+    public static Caller of(Grant grant) {
+        return new Caller(grant, grant.name(), "", grant.expiresMillis());
+    }
+
+    /** Adds the job that the client states, unless the identity provider has named one. */
+    public Caller withStatedJob(String stated) {
+        return job.isEmpty() ? new Caller(grant, subject, stated, expiresMillis) : this;
+    }
+
+    /** Whether the grant includes the verb. */
+    public boolean can(Verb verb) {
+        return grant.permissions().verbs().stream().anyMatch(granted -> granted.includes(verb));
+    }
+
+    /** Whether the grant includes the verb for a deployment name, a sent name or an image repository. */
+    public boolean can(Verb verb, String name) {
+        return can(verb) && Wildcards.anyMatches(grant.permissions().names(), name);
+    }
+
+    /** Whether the grant includes an environment; the empty string is the default one. */
+    public boolean hasEnvironment(String environment) {
+        return Wildcards.anyMatches(grant.permissions().environments(), named(environment));
+    }
+
+    /** Requires {@link #can(Verb)}. */
+    public void require(Verb verb) {
+        if (!can(verb)) {
+            throw refusal("allow '" + verb + "'", grant.permissions().verbs());
+        }
+    }
+
+    /** Requires {@link #can(Verb, String)}. */
+    public void require(Verb verb, String name) {
+        require(verb);
+        if (!can(verb, name)) {
+            throw refusal(
+                    "include the name '" + PlainText.of(name) + "'",
+                    grant.permissions().names());
+        }
+    }
+
+    /** Requires {@link #hasEnvironment}. */
+    public void requireEnvironment(String environment) {
+        if (!hasEnvironment(environment)) {
+            throw refusal(
+                    "include the environment '" + PlainText.of(named(environment)) + "'",
+                    grant.permissions().environments());
+        }
+    }
+
+    /** Returns the grant's selector; empty for all members. */
+    public Optional<Selector> limit() {
+        return grant.permissions().limit();
+    }
+
+    /** Whether a member with these labels is within the grant. */
+    public boolean reaches(Map<String, String> labels) {
+        return limit().map(limit -> limit.matches(labels)).orElse(true);
+    }
+
+    /** Whether a recorded selector, which is empty for all members, can match only members within the grant. */
+    public boolean covers(String selector) {
+        return Selectors.implies(selector, grant.permissions().selector());
+    }
+
+    /**
+     * Returns the selector of a request: the grant's, narrowed by the requested one. Empty means all members.
+     *
+     * @throws ForbiddenException if no member can match both
+     */
+    public Optional<Selector> bound(Optional<Selector> requested) {
+        if (requested.isEmpty()) {
+            return limit();
+        }
+        String given = requested.get().toString();
+        String limit = grant.permissions().selector();
+        if (covers(given)) {
+            return requested;
+        }
+        if (Selectors.contradict(limit, given)) {
+            throw refusal("include the members with " + PlainText.of(given), limit);
+        }
+        return Optional.of(Selector.parse(Selectors.both(limit, given)));
+    }
+
+    private static String named(String environment) {
+        return environment.isEmpty()
+                ? Permissions.DEFAULT_ENVIRONMENT
+                : environment.strip().toLowerCase(Locale.ROOT);
+    }
+
+    private ForbiddenException refusal(String what, Object granted) {
+        return new ForbiddenException("the grant '" + grant.name() + "' does not " + what + "; it is limited to "
+                + granted.toString().replaceAll("^\\[|]$", ""));
+    }
+}

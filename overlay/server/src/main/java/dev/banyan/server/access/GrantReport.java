@@ -1,0 +1,54 @@
+package dev.banyan.server.access;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A grant in JSON, for {@code GET /v1/access} and {@code banyan access}. Contains no hash.
+ *
+ * @param selector empty for all members
+ * @param expires in ISO 8601; null for never
+ * @param subject the caller; only in the API
+ * @param token only when the grant is created
+ */
+public record GrantReport(
+        String grant,
+        List<String> names,
+        List<String> environments,
+        String selector,
+        List<Verb> can,
+        @Nullable String expires,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable OidcTrust oidc,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String subject,
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable String token) {
+    /** Describes a grant to an operator. */
+    public static GrantReport of(Grant grant, @Nullable String token) {
+        return of(grant, grant.expiresMillis(), null, token);
+    }
+
+    /** Describes a caller's own grant, with the expiry of its session. */
+    public static GrantReport of(Caller caller) {
+        return of(caller.grant(), caller.expiresMillis(), caller.subject(), null);
+    }
+
+    private static GrantReport of(Grant grant, long expiresMillis, @Nullable String subject, @Nullable String token) {
+        Permissions allowed = grant.permissions();
+        return new GrantReport(
+                grant.name(),
+                allowed.names(),
+                allowed.environments(),
+                allowed.selector(),
+                allowed.verbs(),
+                expiresMillis == 0
+                        ? null
+                        : Instant.ofEpochMilli(expiresMillis)
+                                .truncatedTo(ChronoUnit.SECONDS)
+                                .toString(),
+                grant.oidc(),
+                subject,
+                token);
+    }
+}

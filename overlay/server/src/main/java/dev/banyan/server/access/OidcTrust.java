@@ -1,0 +1,56 @@
+package dev.banyan.server.access;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The ID tokens that a grant accepts in place of a secret.
+ *
+ * @param issuer an HTTPS URL, exactly as in the claim {@code iss}; HTTP only on a loopback address
+ * @param claims the patterns of each required claim, one of which its value must match; at least one claim
+ */
+public record OidcTrust(String issuer, String audience, Map<String, List<String>> claims) {
+    private static final List<String> LOOPBACK = List.of("127.0.0.1", "[::1]", "localhost");
+
+    /** @throws IllegalArgumentException with a message for the user */
+    public OidcTrust {
+        claims = Collections.unmodifiableMap(new TreeMap<>(claims));
+        if (!isIssuer(issuer)) {
+            throw new IllegalArgumentException(
+                    "the issuer must be an HTTPS URL such as https://token.actions.githubusercontent.com, was '"
+                            + issuer + "'");
+        }
+        if (audience.isBlank()) {
+            throw new IllegalArgumentException("the audience must not be empty");
+        }
+        // A hosted provider signs tokens with any audience for all of its customers.
+        if (claims.entrySet().stream().noneMatch(claim -> restricts(claim.getKey(), claim.getValue()))) {
+            throw new IllegalArgumentException("an OIDC grant needs a claim that identifies your project, such as"
+                    + " --claim repository=acme/shop; otherwise every user of the issuer could use it");
+        }
+    }
+
+    private static boolean restricts(String claim, List<String> patterns) {
+        return !List.of("iss", "aud").contains(claim)
+                && !patterns.isEmpty()
+                && patterns.stream().noneMatch(pattern -> pattern.matches("[*/:]*"));
+    }
+
+    private static boolean isIssuer(String text) {
+        try {
+            URI url = new URI(text);
+            return url.getHost() != null
+                    && url.getRawQuery() == null
+                    && url.getRawFragment() == null
+                    && url.getRawUserInfo() == null
+                    && ("https".equals(url.getScheme())
+                            || ("http".equals(url.getScheme()) && LOOPBACK.contains(url.getHost())));
+        } catch (URISyntaxException e) {
+            return false;
+        }
+    }
+}

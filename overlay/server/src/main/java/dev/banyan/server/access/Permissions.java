@@ -1,0 +1,34 @@
+package dev.banyan.server.access;
+
+import dev.banyan.overlay.Selector;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The actions that a grant allows. In patterns, {@code *} matches any text.
+ *
+ * @param names patterns of deployment names, sent names and image repositories; at least one
+ * @param environments patterns of environments, in which {@link #DEFAULT_ENVIRONMENT} is the unnamed one; at least one
+ * @param selector the default and the upper limit of the members that a request targets; empty for all members
+ * @param verbs at least one
+ */
+public record Permissions(List<String> names, List<String> environments, String selector, List<Verb> verbs) {
+    /** Stands for the environment that has no name. */
+    public static final String DEFAULT_ENVIRONMENT = "default";
+
+    /** Sorts the lists, so that equal permissions compare as equal. */
+    public Permissions {
+        names = names.stream().distinct().sorted().toList();
+        environments = environments.stream().distinct().sorted().toList();
+        verbs = verbs.stream().distinct().sorted().toList();
+        selector = selector.isEmpty() ? "" : Selector.parse(selector).toString();
+        if (names.isEmpty() || environments.isEmpty() || verbs.isEmpty()) {
+            throw new IllegalArgumentException("a grant needs at least one name, environment and verb");
+        }
+    }
+
+    /** Returns the selector; empty for all members. */
+    public Optional<Selector> limit() {
+        return selector.isEmpty() ? Optional.empty() : Optional.of(Selector.parse(selector));
+    }
+}

@@ -1,0 +1,95 @@
+package dev.banyan.server.access;
+
+import dev.banyan.overlay.security.CertificateChain;
+import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.security.Certificates;
+import dev.banyan.overlay.security.Signer;
+import dev.banyan.server.ca.CertificateAuthority;
+import java.io.IOException;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The certificates of the remote port at one moment. Immutable.
+ *
+ * <p>A supplied certificate is served to all clients. Otherwise a client that asks for the node's name gets the node's
+ * certificate. That one cannot list further host names, because each would be a node name in the cluster. All other
+ * clients therefore get a certificate for the advertised addresses, from a CA that only this port uses.
+ */
+public final class RemoteCertificates {
+    private static final Duration LIFETIME = Duration.ofDays(30);
+
+    private final Signer general;
+    private final Optional<Signer> ofNode;
+    private final ServerPin pin;
+
+    private RemoteCertificates(Signer general, Optional<Signer> ofNode, String node) {
+        this.general = general;
+        this.ofNode = ofNode;
+        this.pin = new ServerPin(
+                authorities().stream()
+                        .map(authority -> Certificates.keyId(authority.getPublicKey()))
+                        .toList(),
+                node);
+    }
+
+    /** A node's name, its key and certificates, and the CAs that it trusts. */
+    public record NodeIdentity(String name, Signer signer, List<X509Certificate> trusted) {}
+
+    /** Reads or creates the certificates. Blocks. The message of a failure names the file. */
+    public static RemoteCertificates load(RemoteSettings settings, AccessDirectory directory, NodeIdentity node)
+            throws IOException {
+        if (settings.supplied().isPresent()) {
+            return new RemoteCertificates(settings.supplied().get().read(), Optional.empty(), "");
+        }
+        CertificateAuthority authority = directory.authority(node.name());
+        KeyPair keys = Certificates.newKeys();
+        Instant now = Instant.now();
+        X509Certificate issued = authority.issueForHosts(
+                node.name(),
+                settings.hosts(),
+                keys.getPublic(),
+                CertificateAuthority.validFrom(now, LIFETIME, List.of()),
+                now.plus(LIFETIME));
+        boolean isAdvertised = settings.hosts().stream()
+                .anyMatch(CertificateNames.of(node.signer().certificate())::contains);
+        return new RemoteCertificates(
+                new Signer(keys.getPrivate(), List.of(issued, authority.certificate())),
+                isAdvertised ? Optional.of(withAuthority(node)) : Optional.empty(),
+                node.name());
+    }
+
+    /** A token holds only the hash of the CA's key, so the server must present the CA. */
+    private static Signer withAuthority(NodeIdentity node) {
+        List<X509Certificate> all = new ArrayList<>(node.signer().chain());
+        all.addAll(node.trusted());
+        return new Signer(
+                node.signer().key(),
+                CertificateChain.of(node.signer().key(), all).orElseThrow());
+    }
+
+    /** Returns the key and chain for a client that has asked for this host name, or for none. */
+    Signer forHost(Optional<String> host) {
+        return ofNode.filter(own -> host.filter(CertificateNames.of(own.certificate())::contains)
+                        .isPresent())
+                .orElse(general);
+    }
+
+    /** Returns the last certificate of each chain, which standard clients must trust. */
+    public List<X509Certificate> authorities() {
+        return Stream.concat(Stream.of(general), ofNode.stream())
+                .map(signer -> signer.chain().get(signer.chain().size() - 1))
+                .toList();
+    }
+
+    /** Returns the pin for new tokens. */
+    public ServerPin pin() {
+        return pin;
+    }
+}

@@ -1,0 +1,114 @@
+package dev.banyan.server.access;
+
+import dev.banyan.overlay.group.DataAddress;
+import dev.banyan.overlay.link.Hosts;
+import dev.banyan.overlay.link.ListenSettings;
+import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.overlay.security.Signer;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Settings of {@code banyan.remote}, for a port that is enabled.
+ *
+ * @param host address to listen on
+ * @param addresses {@code host:port} at which clients reach the port; 1 to 8
+ * @param supplied the files of a certificate that replaces the node's
+ */
+public record RemoteSettings(String host, int port, List<String> addresses, Optional<Supplied> supplied) {
+    private static final int ADDRESSES_MAX = 8;
+
+    /** PEM files, which may be one file. */
+    public record Supplied(Path certificate, Path key) {
+        Signer read() throws IOException {
+            return Signer.read(key, certificate);
+        }
+    }
+
+    /** Reads the settings below the section {@code banyan}; empty if the port is disabled. */
+    public static Optional<RemoteSettings> from(Section banyan) {
+        Section remote = banyan.section("remote");
+        int port = remote.intBetween(0, 65_535, "port", 0);
+        if (port == 0) {
+            return Optional.empty();
+        }
+        ListenSettings link = ListenSettings.from(banyan.section("link"));
+        String given = remote.has("host") ? remote.optionalText("host") : "";
+        String host = given.isEmpty() ? link.host() : host(remote, given);
+        String advertised = given.isEmpty() || Hosts.isWildcard(host) ? link.advertisedHost() : host;
+        List<String> addresses = remote.texts("addresses", List.of());
+        if (addresses.size() > ADDRESSES_MAX) {
+            throw remote.bad("addresses", "must be at most " + ADDRESSES_MAX + " addresses, was " + addresses);
+        }
+        return Optional.of(new RemoteSettings(
+                host,
+                port,
+                addresses.isEmpty()
+                        ? List.of(Hosts.withPort(advertised, port))
+                        : addresses.stream()
+                                .map(address -> address(remote, address, port))
+                                .toList(),
+                supplied(remote)));
+    }
+
+    /** Throws a {@link com.typesafe.config.ConfigException} unless the node has a certificate, and a supplied one is usable. */
+    public void requireCertificates(Section banyan) {
+        if (SecuritySettings.from(banyan.section("security")).credentials().isEmpty()) {
+            throw banyan.section("remote")
+                    .bad(
+                            "port",
+                            "needs a node with a certificate, because grants mean nothing in a cluster that anyone can"
+                                    + " join; set the node up with 'banyan init' or 'banyan join', or set banyan.security");
+        }
+        try {
+            if (supplied.isPresent()) {
+                supplied.get().read();
+            }
+        } catch (IOException e) {
+            throw banyan.section("remote").bad("certificate", String.valueOf(e.getMessage()));
+        }
+    }
+
+    private static String host(Section remote, String text) {
+        try {
+            return Hosts.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw remote.bad("host", "must be an IP address or a host name, was '" + text + "'");
+        }
+    }
+
+    private static String address(Section remote, String text, int port) {
+        try {
+            boolean hasPort = text.matches("(\\[.*]|[^:]*):[^:]*");
+            String address = hasPort ? DataAddress.normalized(text) : Hosts.withPort(Hosts.parse(text), port);
+            if (!Hosts.isWildcard(DataAddress.parse(address).getHostString())) {
+                return address;
+            }
+        } catch (IllegalArgumentException e) {
+            // Reported below.
+        }
+        throw remote.bad("addresses", "must be addresses such as \"deploy.example.com:7443\", was '" + text + "'");
+    }
+
+    private static Optional<Supplied> supplied(Section remote) {
+        Optional<Path> certificate = remote.optionalPath("certificate", "");
+        Optional<Path> key = remote.optionalPath("key", "");
+        if (certificate.isPresent() != key.isPresent()) {
+            throw remote.bad(
+                    certificate.isPresent() ? "key" : "certificate",
+                    "must be a PEM file if either certificate or key is set, was ''; set both, or neither");
+        }
+        return certificate.map(file -> new Supplied(file, key.orElseThrow()));
+    }
+
+    /** Returns the distinct host names and IP addresses of {@link #addresses}. */
+    public List<String> hosts() {
+        return addresses.stream()
+                .map(address -> DataAddress.parse(address).getHostString())
+                .distinct()
+                .toList();
+    }
+}

@@ -1,0 +1,163 @@
+package dev.banyan.server.access;
+
+import dev.banyan.overlay.security.CertificateNames;
+import dev.banyan.overlay.security.Certificates;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The servers to which a client may reveal its token.
+ *
+ * <p>With a node name, the server's chain must lead to a pinned key and its certificate must name that node. Other
+ * members of the cluster therefore cannot pose as the node, and renewals change nothing. The host name is irrelevant.
+ *
+ * <p>Without a node name, the server has a supplied certificate. It must be valid for the host that the client has
+ * dialled, and lead to a pinned key or to a CA that the client trusts anyway, because public CAs change their chains.
+ *
+ * @param keyIds as {@link Certificates#keyId}
+ */
+public record ServerPin(List<String> keyIds, String node) {
+    public ServerPin {
+        keyIds = List.copyOf(keyIds);
+    }
+
+    /** Returns a client context that performs all checks, including that of the name, during the handshake. */
+    public SSLContext clientContext() {
+        return clientContext(List.of());
+    }
+
+    /**
+     * As {@link #clientContext()}. Sockets and engines must be created with the server's host.
+     *
+     * @param authorities trusted for a supplied certificate, in addition to the CAs of the JVM
+     */
+    public SSLContext clientContext(List<X509Certificate> authorities) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(null, new TrustManager[] {new Verifier(this, authorities)}, null);
+            return context;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("this JVM does not support TLS", e);
+        }
+    }
+
+    /** Adds the pin to the path validation of the JDK. */
+    private static final class Verifier extends X509ExtendedTrustManager {
+        private final ServerPin pin;
+        private final List<X509Certificate> authorities;
+
+        Verifier(ServerPin pin, List<X509Certificate> authorities) {
+            this.pin = pin;
+            this.authorities = List.copyOf(authorities);
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            if (pin.node.isEmpty() && socket instanceof SSLSocket tls) {
+                tls.setSSLParameters(verifyingHost(tls.getSSLParameters()));
+                validator(chain).checkServerTrusted(chain, type, socket);
+            } else {
+                checkServerTrusted(chain, type);
+            }
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            if (pin.node.isEmpty()) {
+                engine.setSSLParameters(verifyingHost(engine.getSSLParameters()));
+                validator(chain).checkServerTrusted(chain, type, engine);
+            } else {
+                checkServerTrusted(chain, type);
+            }
+        }
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            validator(chain).checkServerTrusted(chain, type);
+            if (pin.node.isEmpty() || !CertificateNames.of(chain[0]).contains(pin.node)) {
+                throw new CertificateException("the server is not the node '" + pin.node + "' that issued the token");
+            }
+        }
+
+        private static SSLParameters verifyingHost(SSLParameters parameters) {
+            parameters.setEndpointIdentificationAlgorithm("HTTPS");
+            return parameters;
+        }
+
+        private X509ExtendedTrustManager validator(X509Certificate[] chain) throws CertificateException {
+            List<X509Certificate> anchors = new ArrayList<>();
+            for (X509Certificate certificate : chain) {
+                if (pin.keyIds.contains(Certificates.keyId(certificate.getPublicKey()))) {
+                    anchors.add(certificate);
+                }
+            }
+            if (pin.node.isEmpty()) {
+                anchors.addAll(authorities);
+                anchors.addAll(List.of(trusting(null).getAcceptedIssuers()));
+            }
+            if (anchors.isEmpty()) {
+                throw new CertificateException("the server's certificate does not match the token; a proxy may be"
+                        + " intercepting TLS, or the node has another CA now and the token must be replaced");
+            }
+            return trusting(anchors);
+        }
+
+        /** @param anchors null for the CAs of the JVM */
+        private static X509ExtendedTrustManager trusting(@Nullable List<X509Certificate> anchors)
+                throws CertificateException {
+            try {
+                KeyStore store = null;
+                if (anchors != null) {
+                    store = KeyStore.getInstance(KeyStore.getDefaultType());
+                    store.load(null, null);
+                    for (int i = 0; i < anchors.size(); i++) {
+                        store.setCertificateEntry("anchor-" + i, anchors.get(i));
+                    }
+                }
+                TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
+                factory.init(store);
+                return (X509ExtendedTrustManager) factory.getTrustManagers()[0];
+            } catch (GeneralSecurityException | IOException e) {
+                throw new CertificateException("cannot load the trusted CAs", e);
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+            throw new CertificateException("this context is for clients");
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket)
+                throws CertificateException {
+            checkClientTrusted(chain, type);
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine)
+                throws CertificateException {
+            checkClientTrusted(chain, type);
+        }
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

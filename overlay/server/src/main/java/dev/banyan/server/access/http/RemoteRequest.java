@@ -1,0 +1,63 @@
+package dev.banyan.server.access.http;
+
+import dev.banyan.overlay.Requester;
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.ForbiddenException;
+import dev.banyan.server.access.Verb;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+
+/** A request to a {@link RemoteRoute}, as its rule and its handler see it. Thread-safe. */
+public interface RemoteRequest {
+    /** Returns the request, whose entity is unread only if the route is streamed. */
+    HttpRequest http();
+
+    /** Returns the authenticated client. A route with {@link Rule#open} has none. */
+    Caller caller();
+
+    /** Returns the decoded value of a variable in the route's path. */
+    String variable(String name);
+
+    /** Returns the query parameters. */
+    Map<String, List<String>> parameters();
+
+    /** Returns the body; empty if the route is streamed. */
+    byte[] body();
+
+    /**
+     * Requires a verb for a name, and adds the name to the request's entry in the audit log.
+     *
+     * @throws ForbiddenException if the grant does not allow it; thrown by a handler, it becomes status 403
+     */
+    void require(Verb verb, String name);
+
+    /** Lets the connection be silent until the stage completes, as while the node works on a response. */
+    void hold(CompletionStage<?> end);
+
+    /** Takes the result for the audit log from this stage, for work that outlasts the status of the response. */
+    void resultFrom(CompletionStage<?> work);
+
+    /** Returns the client for {@link dev.banyan.overlay.Deployments#onBehalfOf}, with the key of this request. */
+    default Requester requester() {
+        Caller caller = caller();
+        return new Requester(
+                caller.subject(),
+                caller.job(),
+                http().getHeader("Idempotency-Key").map(HttpHeader::value).orElse(""),
+                caller.limit());
+    }
+
+    /** Returns the first value of a query parameter. */
+    default Optional<String> parameter(String name) {
+        return Optional.ofNullable(parameters().get(name)).map(values -> values.get(0));
+    }
+
+    /** Returns the environment in the query; empty for the default one. */
+    default String environment() {
+        return parameter(Rule.ENVIRONMENT).orElse("");
+    }
+}

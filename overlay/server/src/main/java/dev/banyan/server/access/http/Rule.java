@@ -1,0 +1,73 @@
+package dev.banyan.server.access.http;
+
+import dev.banyan.server.access.ForbiddenException;
+import dev.banyan.server.access.Verb;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** The condition under which a route's handler runs. Every rule but {@link #open} requires valid credentials. */
+public final class Rule {
+    /** The path variable that {@link #named(Verb)} and {@link #deployment} check. */
+    public static final String NAME = "name";
+
+    /** The query parameter that {@link #deployment} checks. */
+    public static final String ENVIRONMENT = "environment";
+
+    private final boolean open;
+    private final Consumer<RemoteRequest> check;
+
+    private Rule(boolean open, Consumer<RemoteRequest> check) {
+        this.open = open;
+        this.check = check;
+    }
+
+    /** Needs no credentials. Only for logins and static files. */
+    public static Rule open() {
+        return new Rule(true, request -> {});
+    }
+
+    /** Needs any of the verbs. The request names nothing, so the handler must confine its response to the grant. */
+    public static Rule can(Verb verb, Verb... alternatives) {
+        return new Rule(false, request -> {
+            if (List.of(alternatives).stream().noneMatch(request.caller()::can)) {
+                request.caller().require(verb);
+            }
+        });
+    }
+
+    /** Needs the verb for the name in the path. */
+    public static Rule named(Verb verb) {
+        return named(verb, request -> request.variable(NAME));
+    }
+
+    /** Needs the verb for a name that the function takes from the request. */
+    public static Rule named(Verb verb, Function<RemoteRequest, String> name) {
+        return can(verb).and(request -> request.require(verb, name.apply(request)));
+    }
+
+    /** Needs the verb for the name in the path, and the environment of the request. */
+    public static Rule deployment(Verb verb) {
+        return named(verb).inEnvironment();
+    }
+
+    /** Also needs the environment in the query, or the default one if the query names none. */
+    public Rule inEnvironment() {
+        return and(request -> request.caller().requireEnvironment(request.environment()));
+    }
+
+    /** Adds a check, which throws a {@link ForbiddenException} to refuse the request. */
+    public Rule and(Consumer<RemoteRequest> further) {
+        return new Rule(open, check.andThen(further));
+    }
+
+    /** Whether the route needs no credentials. */
+    public boolean isOpen() {
+        return open;
+    }
+
+    /** Throws a {@link ForbiddenException} unless the request is allowed. */
+    public void check(RemoteRequest request) {
+        check.accept(request);
+    }
+}

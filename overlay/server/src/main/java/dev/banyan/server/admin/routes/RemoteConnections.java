@@ -1,0 +1,89 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.UnauthenticatedException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.Cancellable;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.apache.pekko.stream.KillSwitches;
+import org.apache.pekko.stream.SharedKillSwitch;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
+
+/** Aborts a connection of the remote port when its credentials expire or its grant is removed. Thread-safe. */
+final class RemoteConnections {
+    private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+
+    private final ActorSystem<?> system;
+    private final Map<InetSocketAddress, Connection> open = new ConcurrentHashMap<>();
+
+    RemoteConnections(ActorSystem<?> system) {
+        this.system = system;
+    }
+
+    Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection incoming) {
+        Connection connection = new Connection();
+        open.put(incoming.remoteAddress(), connection);
+        return incoming.flow().via(connection.abort.flow()).watchTermination((value, ended) -> {
+            ended.whenComplete((done, failure) -> {
+                open.remove(incoming.remoteAddress(), connection);
+                connection.closed();
+            });
+            return value;
+        });
+    }
+
+    /** @param check throws an {@link UnauthenticatedException} once the credentials of the latest request are invalid */
+    void authenticated(InetSocketAddress peer, Supplier<Caller> check) {
+        Connection connection = open.get(peer);
+        if (connection != null) {
+            connection.watch(check);
+        }
+    }
+
+    private final class Connection {
+        private final SharedKillSwitch abort = KillSwitches.shared("remote-connection");
+        private @Nullable Cancellable timer;
+        private boolean isClosed;
+
+        synchronized void watch(Supplier<Caller> check) {
+            cancel();
+            if (!isClosed) {
+                timer = system.scheduler()
+                        .scheduleWithFixedDelay(
+                                CHECK_INTERVAL,
+                                CHECK_INTERVAL,
+                                () -> run(check),
+                                system.dispatchers().lookup(DispatcherSelector.blocking()));
+            }
+        }
+
+        private void run(Supplier<Caller> check) {
+            try {
+                var unused = check.get();
+            } catch (UnauthenticatedException | UncheckedIOException e) {
+                abort.abort(e);
+            }
+        }
+
+        synchronized void closed() {
+            isClosed = true;
+            cancel();
+        }
+
+        private void cancel() {
+            if (timer != null) {
+                timer.cancel();
+            }
+        }
+    }
+}

@@ -1,0 +1,222 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.admission.PortGate;
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.ForbiddenException;
+import dev.banyan.server.access.PlainText;
+import dev.banyan.server.access.UnauthenticatedException;
+import dev.banyan.server.access.Verb;
+import dev.banyan.server.access.http.RemoteRoute;
+import dev.banyan.server.access.http.Rule;
+import dev.banyan.server.admin.AdminBackend;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.request.BadRequestException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.apache.pekko.Done;
+import org.apache.pekko.NotUsed;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCode;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+import org.apache.pekko.http.javadsl.server.AllDirectives;
+import org.apache.pekko.http.javadsl.server.ExceptionHandler;
+import org.apache.pekko.http.javadsl.server.RejectionHandler;
+import org.apache.pekko.http.javadsl.server.Route;
+import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.stream.javadsl.Tcp;
+import org.apache.pekko.util.ByteString;
+
+/** Serves the {@link RemoteTable}: authenticates a request, checks its rule, calls its handler, and audits the result. */
+final class RemoteRoutes extends AllDirectives implements PortRoutes {
+    /** Authenticated connections. Further ones are treated like unauthenticated ones, and may be closed to make room. */
+    static final int CONNECTIONS_MAX = 256;
+
+    private static final int STREAMS_MAX = 64;
+    private static final String REGISTRY = "/v2/";
+
+    private final ActorSystem<?> system;
+    private final AdminSettings settings;
+    private final RemoteGateway remote;
+    private final PortGate gate;
+    private final OpenStreams streams;
+    private final RemoteConnections connections;
+    private final List<RemoteRoute> table;
+    private final RemoteRoute unknown;
+    private final ExceptionHandler exceptions;
+    private final RejectionHandler rejections =
+            RejectionHandler.defaultHandler().mapRejectionResponse(Responses::asJson);
+
+    RemoteRoutes(
+            ActorSystem<?> system, AdminSettings settings, RemoteGateway remote, AdminBackend backend, PortGate gate) {
+        this.system = system;
+        this.settings = settings;
+        this.remote = remote;
+        this.gate = gate;
+        this.streams = new OpenStreams(system, settings, STREAMS_MAX, "remote operations is reached; retry later");
+        this.connections = new RemoteConnections(system);
+        this.table = new RemoteTable(system, settings, remote, backend, streams).routes();
+        this.unknown = RemoteRoute.of(
+                        HttpMethods.GET, "(unknown path)", Rule.can(Verb.READ), request -> notFound(request.http()))
+                .withAnyParameters()
+                .streamed();
+        this.exceptions = new ErrorResponses(settings).ofExceptions();
+    }
+
+    @Override
+    public Route sealed() {
+        return withRequestTimeoutResponse(
+                request -> ErrorResponses.timeout(request, settings),
+                () -> extractRequest(this::serve).seal(rejections, exceptions));
+    }
+
+    private Route serve(HttpRequest http) {
+        AdminRoutes.peer(http).ifPresent(gate::requested);
+        RemoteExchange exchange = exchange(http);
+        ExceptionHandler refusals = ExceptionHandler.newBuilder()
+                .matchAny(failure -> refuse(exchange, ErrorResponses.cause(failure)))
+                .build();
+        return mapResponse(
+                exchange::responded,
+                () -> handleExceptions(refusals, () -> extractRequest(same -> admit(exchange)))
+                        .seal(rejections, exceptions));
+    }
+
+    private RemoteExchange exchange(HttpRequest http) {
+        String path = http.getUri().getPathString();
+        for (RemoteRoute route : table) {
+            Optional<Map<String, String>> variables =
+                    route.serves(http.method()) ? route.match(path) : Optional.empty();
+            if (variables.isPresent()) {
+                return new RemoteExchange(http, route, variables.get(), gate, remote.audit());
+            }
+        }
+        return new RemoteExchange(http, unknown, Map.of(), gate, remote.audit());
+    }
+
+    private Route admit(RemoteExchange exchange) {
+        RemoteRoute route = exchange.route();
+        if (!route.rule().isOpen()) {
+            authenticate(exchange);
+        }
+        route.parameters().ifPresent(known -> AdminRoutes.requireKnown(exchange.parameters(), known));
+        if (route.isStreamed()) {
+            route.rule().check(exchange);
+            return withoutSizeLimit(
+                    () -> withoutRequestTimeout(() -> route.handler().apply(exchange)));
+        }
+        return onSuccess(
+                exchange.http().entity().toStrict(settings.requestTimeout().toMillis(), Long.MAX_VALUE, system),
+                strict -> {
+                    exchange.received(strict.getData().toArray());
+                    route.rule().check(exchange);
+                    return route.handler().apply(exchange);
+                });
+    }
+
+    private void authenticate(RemoteExchange exchange) {
+        HttpRequest http = exchange.http();
+        Supplier<Caller> credentials = credentials(http);
+        String job = http.getHeader("Banyan-Job").map(HttpHeader::value).orElse("");
+        exchange.authenticated(credentials.get().withStatedJob(PlainText.of(job)));
+        AdminRoutes.peer(http).ifPresent(peer -> {
+            gate.authenticatedWithin(peer, CONNECTIONS_MAX);
+            connections.authenticated(peer, credentials);
+        });
+    }
+
+    private Supplier<Caller> credentials(HttpRequest http) {
+        String token = token(http)
+                .orElseThrow(() -> new UnauthenticatedException(
+                        null,
+                        isRegistry(http)
+                                ? "log in with any user name, and a token from 'banyan access create' as the password"
+                                : "missing token; send the header 'Authorization: Bearer TOKEN' with a token from"
+                                        + " 'banyan access create'"));
+        return () -> remote.authenticator().authenticate(token);
+    }
+
+    private static Optional<String> token(HttpRequest http) {
+        String[] parts = http.getHeader("Authorization")
+                .map(HttpHeader::value)
+                .orElse("")
+                .split(" +", 2);
+        if (parts.length == 2 && parts[0].equalsIgnoreCase("Bearer")) {
+            return Optional.of(parts[1]);
+        }
+        // Browsers repeat Basic credentials by themselves, also in requests that another site has caused.
+        if (parts.length == 2
+                && parts[0].equalsIgnoreCase("Basic")
+                && isRegistry(http)
+                && http.getHeader("Origin").isEmpty()) {
+            try {
+                String login = new String(Base64.getDecoder().decode(parts[1]), StandardCharsets.UTF_8);
+                return Optional.of(login.substring(login.indexOf(':') + 1)).filter(password -> !password.isEmpty());
+            } catch (IllegalArgumentException e) {
+                return Optional.empty();
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Route refuse(RemoteExchange exchange, Throwable cause) {
+        exchange.failed(cause);
+        HttpRequest http = exchange.http();
+        String message = String.valueOf(cause.getMessage());
+        if (cause instanceof UnauthenticatedException) {
+            return complete(error(http, StatusCodes.UNAUTHORIZED, "UNAUTHORIZED", message)
+                    .addHeader(RawHeader.create(
+                            "WWW-Authenticate", isRegistry(http) ? "Basic realm=\"banyan\"" : "Bearer")));
+        }
+        return cause instanceof ForbiddenException
+                ? complete(error(http, StatusCodes.FORBIDDEN, "DENIED", message))
+                : failWith(cause);
+    }
+
+    private Route notFound(HttpRequest http) {
+        return complete(error(
+                http,
+                StatusCodes.NOT_FOUND,
+                "UNSUPPORTED",
+                "the remote port does not serve " + http.method().value() + " "
+                        + BadRequestException.quoted(http.getUri().path())
+                        + "; run this on the node itself, or upgrade the node"));
+    }
+
+    /** @param code of the OCI distribution specification, whose error format registry clients expect */
+    private static HttpResponse error(HttpRequest http, StatusCode status, String code, String message) {
+        return isRegistry(http)
+                ? Responses.json(status, Map.of("errors", List.of(Map.of("code", code, "message", message))))
+                        .addHeader(RawHeader.create("Docker-Distribution-API-Version", "registry/2.0"))
+                : Responses.error(status, message);
+    }
+
+    private static boolean isRegistry(HttpRequest http) {
+        return (http.getUri().getPathString() + "/").startsWith(REGISTRY);
+    }
+
+    @Override
+    public Flow<ByteString, ByteString, NotUsed> supervised(Tcp.IncomingConnection connection) {
+        return connections.supervised(connection);
+    }
+
+    @Override
+    public CompletableFuture<Void> webSocketsClosed() {
+        return streams.webSocketsClosed();
+    }
+
+    @Override
+    public CompletableFuture<Done> streamsDrained(Duration timeout) {
+        return streams.drained(timeout);
+    }
+}

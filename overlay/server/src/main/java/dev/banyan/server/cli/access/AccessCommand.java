@@ -1,0 +1,328 @@
+package dev.banyan.server.cli.access;
+
+import com.typesafe.config.Config;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.enrol.Enrolment;
+import dev.banyan.overlay.security.PemFile;
+import dev.banyan.overlay.security.SecretFiles;
+import dev.banyan.overlay.security.SecuritySettings;
+import dev.banyan.overlay.security.Signer;
+import dev.banyan.server.access.AccessDirectory;
+import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.access.AuditEntry;
+import dev.banyan.server.access.AuditLog;
+import dev.banyan.server.access.Grant;
+import dev.banyan.server.access.GrantReport;
+import dev.banyan.server.access.OidcTrust;
+import dev.banyan.server.access.RemoteCertificates;
+import dev.banyan.server.access.RemoteSettings;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.options.NodeOptions;
+import dev.banyan.server.cli.text.Table;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan access}: manages the grants of a node's remote port. */
+@Command(
+        name = "access",
+        description = {
+            "Manage the grants of remote clients.",
+            "Run these commands on the node with banyan.remote.port, as its user or as root. They take effect immediately, and do not need the node to be running."
+        },
+        footer = {"banyan access create ci --names 'shop*' --where role=web --can deploy,push", "banyan access log"})
+public final class AccessCommand {
+    private static final String JSON = "Print the result as a JSON object.";
+
+    private final Console console;
+
+    @Mixin
+    private final NodeOptions node = new NodeOptions();
+
+    AccessCommand(Console console) {
+        this.console = console;
+    }
+
+    @Command(
+            name = "create",
+            description = {
+                "Create a grant and print its token.",
+                "The token cannot be shown again. Whoever may deploy a name can run code as the user of its hooks."
+            },
+            footer = {
+                "banyan access create ci --names 'shop*' --where role=web --can deploy,push",
+                "# Without a secret",
+                "banyan access create ci --names shop --where role=web --can deploy \\",
+                "    --issuer github --claim repository=acme/shop --claim ref=refs/heads/main"
+            })
+    void create(
+            @Parameters(paramLabel = "NAME", description = "The name of the grant in histories and the audit log.")
+                    String name,
+            @Mixin GrantOptions options,
+            @Option(names = "--replace", description = "Replace a grant with this name. Its token stops working.")
+                    boolean replace,
+            @Option(
+                            names = {"-q", "--quiet"},
+                            description = "Print only the token.")
+                    boolean quiet,
+            @Option(names = "--json", description = JSON) boolean json) {
+        String secret = AccessDirectory.newSecret();
+        Grant grant = grant(name, options, secret);
+        RemoteSettings settings = settings();
+        AccessToken token = new AccessToken(
+                settings.addresses(),
+                certificates(settings).pin(),
+                name,
+                grant.oidc() == null ? Optional.of(secret) : Optional.empty());
+        store(grant, replace);
+        GrantReport report = GrantReport.of(grant, token.text());
+        if (json) {
+            console.printJson(report);
+            return;
+        }
+        console.print(token.text());
+        if (!quiet) {
+            console.note("grant " + name + " can " + joined(report.can()) + " " + joined(report.names()) + " on "
+                    + members(report) + " through " + joined(settings.addresses())
+                    + (report.expires() == null ? ", and never expires" : " until " + report.expires()) + "; set "
+                    + AccessToken.VARIABLE + " to the token above"
+                    + (grant.oidc() == null ? "" : ", which contains no secret"));
+        }
+    }
+
+    private static Grant grant(String name, GrantOptions options, String secret) {
+        if (!Grant.isName(name)) {
+            throw new CommandFailedException(
+                    "the name of a grant must be up to 64 lower-case letters, digits, '_', '.' and '-', was '" + name
+                            + "'",
+                    ExitCode.USAGE);
+        }
+        try {
+            Instant now = Instant.now();
+            OidcTrust oidc = options.oidc().orElse(null);
+            return new Grant(
+                    name,
+                    UUID.randomUUID().toString(),
+                    options.permissions(),
+                    now.toEpochMilli(),
+                    options.expiresMillis(now),
+                    oidc == null ? Sha256.hex(secret) : null,
+                    oidc);
+        } catch (IllegalArgumentException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), ExitCode.USAGE);
+        }
+    }
+
+    private void store(Grant grant, boolean replace) {
+        AccessDirectory directory = directory();
+        run(() -> directory.locked(() -> {
+            boolean exists = directory.grant(grant.name()).isPresent();
+            if (exists && !replace) {
+                throw new CommandFailedException("the grant '" + grant.name()
+                        + "' already exists; choose another name, or pass --replace, which invalidates its token");
+            }
+            // First, so that no grant exists without a record.
+            audit(
+                    directory,
+                    exists ? "replace grant" : "create grant",
+                    grant.name(),
+                    Json.line(GrantReport.of(grant, null)));
+            directory.put(grant);
+            return grant;
+        }));
+    }
+
+    private static void audit(AccessDirectory directory, String action, String grant, String detail)
+            throws IOException {
+        String user = Objects.requireNonNullElse(System.getenv("SUDO_USER"), System.getProperty("user.name", ""));
+        new AuditLog(directory)
+                .append(AuditLog.Part.GRANTS, AuditEntry.ofGrant(Instant.now(), user, action, grant, detail));
+    }
+
+    @Command(
+            name = "list",
+            description = "List the grants.",
+            footer = {"banyan access list"})
+    void list(@Option(names = "--json", description = JSON) boolean json) {
+        List<Grant> grants = run(directory()::grants);
+        if (json) {
+            console.printJson(Map.of(
+                    "grants",
+                    grants.stream().map(grant -> GrantReport.of(grant, null)).toList()));
+            return;
+        }
+        if (grants.isEmpty()) {
+            console.note("no grants; create one with 'banyan access create" + node.typed() + "'");
+            return;
+        }
+        Table table = new Table()
+                .text("GRANT", 0)
+                .text("CAN", 0)
+                .text("NAMES", 0)
+                .text("ENVIRONMENTS", 0)
+                .text("MEMBERS", 0)
+                .text("EXPIRES", 0)
+                .text("CREDENTIAL", 0);
+        for (Grant grant : grants) {
+            GrantReport report = GrantReport.of(grant, null);
+            OidcTrust oidc = grant.oidc();
+            table.row(List.of(
+                    grant.name(),
+                    joined(report.can()),
+                    joined(report.names()),
+                    joined(report.environments()),
+                    members(report),
+                    grant.isExpired(Instant.now()) ? "expired" : Objects.requireNonNullElse(report.expires(), "never"),
+                    oidc == null ? "secret" : oidc.issuer()));
+        }
+        table.lines(console.resultColumns()).forEach(console::print);
+    }
+
+    @Command(
+            name = "remove",
+            description = {
+                "Remove a grant.",
+                "Its token, sessions and open connections stop working. Rollouts that it has started continue."
+            },
+            footer = {"banyan access remove ci"})
+    void remove(@Parameters(paramLabel = "NAME", description = "The name of the grant.") String name) {
+        AccessDirectory directory = directory();
+        run(() -> directory.locked(() -> {
+            if (!directory.remove(name)) {
+                throw new CommandFailedException("there is no grant "
+                        + (AccessToken.resembles(name) ? "with that name" : "'" + name + "'")
+                        + "; 'banyan access list" + node.typed() + "' shows the names");
+            }
+            console.print("removed grant " + name);
+            audit(directory, "remove grant", name, "");
+            return name;
+        }));
+    }
+
+    @Command(
+            name = "log",
+            description = "Show the audit log of the remote port.",
+            footer = {"banyan access log", "banyan access log --grant ci --refused"})
+    void log(
+            @Option(names = "--grant", paramLabel = "NAME", description = "Show only the entries of this grant.")
+                    @Nullable
+                    String grant,
+            @Option(names = "--refused", description = "Show only refusals.") boolean refused,
+            @Option(
+                            names = "--limit",
+                            paramLabel = "N",
+                            defaultValue = "100",
+                            description = "Show the last N entries; 0 for all (default: ${DEFAULT-VALUE}).")
+                    int limit,
+            @Option(names = "--json", description = JSON) boolean json) {
+        if (limit < 0) {
+            throw new CommandFailedException("--limit must be at least 0, was " + limit, ExitCode.USAGE);
+        }
+        List<AuditEntry> matching = run(new AuditLog(directory())::entries).stream()
+                .filter(entry -> grant == null || entry.grant().equals(grant))
+                .filter(entry -> !refused || entry.result().equals(AuditEntry.REFUSED))
+                .toList();
+        List<AuditEntry> shown =
+                matching.subList(limit == 0 ? 0 : Math.max(0, matching.size() - limit), matching.size());
+        if (json) {
+            console.printJson(Map.of("entries", shown));
+        } else if (shown.isEmpty()) {
+            console.note("no entries");
+        } else {
+            shown.forEach(entry -> console.print(line(entry)));
+        }
+    }
+
+    private static String line(AuditEntry entry) {
+        return Instant.ofEpochMilli(entry.timeMillis()).truncatedTo(ChronoUnit.SECONDS) + " " + entry.result() + " "
+                + entry.action() + part(" ", entry.name()) + part(" in ", entry.environment())
+                + part(" by ", entry.subject()) + part(" from ", entry.address()) + part(", grant ", entry.grant())
+                + part(", job ", entry.job()) + part(": ", entry.detail());
+    }
+
+    private static String part(String lead, String text) {
+        return text.isEmpty() ? "" : lead + text;
+    }
+
+    @Command(
+            name = "ca",
+            description = {
+                "Print the CA certificates of the remote port.",
+                "Docker, podman, curl and browsers need them. The banyan command does not."
+            },
+            footer = {"banyan access ca > ca.crt"})
+    void ca() {
+        console.print(
+                SecretFiles.Content.of(Path.of(""), certificates(settings()).authorities())
+                        .text()
+                        .strip());
+    }
+
+    private AccessDirectory directory() {
+        return AccessDirectory.in(node.stateDirectory());
+    }
+
+    private Section banyan() {
+        Config config = node.settings().config();
+        Enrolment.requireJoined(config);
+        return Section.at(Enrolment.complete(config), "banyan");
+    }
+
+    private RemoteSettings settings() {
+        return RemoteSettings.from(banyan())
+                .orElseThrow(() -> new CommandFailedException("this node has no remote port; add a line such as"
+                        + " 'banyan.remote.port = 7443' to " + node.file() + " and restart the node"));
+    }
+
+    private RemoteCertificates certificates(RemoteSettings settings) {
+        Section banyan = banyan();
+        settings.requireCertificates(banyan);
+        SecuritySettings.Files files =
+                SecuritySettings.from(banyan.section("security")).credentials().orElseThrow();
+        return run(() -> RemoteCertificates.load(
+                settings,
+                directory(),
+                new RemoteCertificates.NodeIdentity(
+                        banyan.text("name"),
+                        Signer.read(files.key(), files.certificate()),
+                        PemFile.readCertificates(files.trusted()))));
+    }
+
+    private static <T> T run(AccessDirectory.Change<T> work) {
+        try {
+            return work.run();
+        } catch (FileSystemException e) {
+            throw new CommandFailedException(
+                    "cannot use " + e.getFile() + ": " + SecretFiles.reason(e)
+                            + "; run this as the user that runs the node",
+                    e);
+        } catch (IOException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private static String members(GrantReport grant) {
+        return grant.selector().isEmpty() ? "all members" : grant.selector();
+    }
+
+    private static String joined(List<?> values) {
+        return values.stream().map(String::valueOf).collect(Collectors.joining(","));
+    }
+}

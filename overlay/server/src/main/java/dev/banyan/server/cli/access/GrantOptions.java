@@ -1,0 +1,164 @@
+package dev.banyan.server.cli.access;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.Selector;
+import dev.banyan.server.access.OidcTrust;
+import dev.banyan.server.access.Permissions;
+import dev.banyan.server.access.Verb;
+import dev.banyan.server.cli.DurationConverter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.TypeConversionException;
+
+/** The terms of a new grant. The methods throw an {@link IllegalArgumentException} with a message for the user. */
+final class GrantOptions {
+    private static final Duration LIFETIME_MAX = Duration.ofDays(3650);
+    private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}]{1,255}");
+    private static final Pattern ENVIRONMENT = Pattern.compile("[a-z0-9_.*-]{1,63}");
+    private static final Map<String, String> ISSUERS =
+            Map.of("github", "https://token.actions.githubusercontent.com", "gitlab", "https://gitlab.com");
+
+    @Option(
+            names = "--names",
+            paramLabel = "PATTERN",
+            split = ",",
+            required = true,
+            description = "The deployments, sent names and image repositories; '*' matches any text. Repeatable.")
+    private List<String> names = new ArrayList<>();
+
+    @Option(
+            names = "--can",
+            paramLabel = "VERB",
+            split = ",",
+            required = true,
+            description = "The allowed actions: read, deploy, rollback, remove, push or send. Repeatable.")
+    private List<String> verbs = new ArrayList<>();
+
+    @Option(
+            names = "--where",
+            paramLabel = "SELECTOR",
+            description = "The default and the upper limit of the members that a request targets. Repeatable.")
+    private List<String> where = new ArrayList<>();
+
+    @Option(names = "--all-members", description = "Allow all members, in place of --where.")
+    private boolean allMembers;
+
+    @Option(
+            names = "--environments",
+            paramLabel = "PATTERN",
+            split = ",",
+            description = "The environments of deployments; 'default' is the unnamed one (default: all). Repeatable.")
+    private @Nullable List<String> environments;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            defaultValue = "none",
+            description = "How long the grant is valid, such as 8h or 90d, or 'none' (default: ${DEFAULT-VALUE}).")
+    private String ttl = "";
+
+    @Option(
+            names = "--issuer",
+            paramLabel = "URL",
+            description = "Trust the ID tokens of this OIDC issuer instead of a secret: github, gitlab or a URL.")
+    private @Nullable String issuer;
+
+    @Option(
+            names = "--audience",
+            paramLabel = "TEXT",
+            description = "The audience that an ID token must have (default: banyan).")
+    private @Nullable String audience;
+
+    @Option(
+            names = "--claim",
+            paramLabel = "NAME=PATTERN",
+            description = "A claim that an ID token must have. Repeatable; patterns of one claim are alternatives.")
+    private List<String> claims = new ArrayList<>();
+
+    Permissions permissions() {
+        return new Permissions(
+                patterns("--names", names, NAME),
+                environments == null
+                        ? List.of("*")
+                        : patterns(
+                                "--environments",
+                                environments.stream()
+                                        .map(name -> name.toLowerCase(Locale.ROOT))
+                                        .toList(),
+                                ENVIRONMENT),
+                selector(),
+                verbs.stream().map(Verb::parse).toList());
+    }
+
+    private static List<String> patterns(String option, List<String> given, Pattern valid) {
+        List<String> patterns = given.stream().map(String::strip).toList();
+        for (String pattern : patterns) {
+            if (!valid.matcher(pattern).matches()) {
+                throw new IllegalArgumentException(
+                        option + " must be names, in which '*' matches any text, was '" + pattern + "'");
+            }
+        }
+        return patterns;
+    }
+
+    private String selector() {
+        if (where.isEmpty() != allMembers) {
+            throw new IllegalArgumentException("pass either --where, such as --where role=web, or --all-members");
+        }
+        // The options reject selectors that a deployment cannot record.
+        return allMembers
+                ? ""
+                : DeployOptions.defaults()
+                        .withSelector(Selector.parse(String.join(",", where)))
+                        .selector()
+                        .orElseThrow()
+                        .toString();
+    }
+
+    /** Returns 0 for never. */
+    long expiresMillis(Instant now) {
+        if (ttl.equals("none")) {
+            return 0;
+        }
+        try {
+            Duration lifetime = new DurationConverter().convert(ttl);
+            if (!lifetime.isZero() && lifetime.compareTo(LIFETIME_MAX) <= 0) {
+                return now.plus(lifetime).toEpochMilli();
+            }
+        } catch (TypeConversionException e) {
+            // Reported below.
+        }
+        throw new IllegalArgumentException(
+                "--ttl must be a duration of up to 3650d, such as 8h or 90d, or 'none', was '" + ttl + "'");
+    }
+
+    Optional<OidcTrust> oidc() {
+        if (issuer == null) {
+            if (audience != null || !claims.isEmpty()) {
+                throw new IllegalArgumentException("--audience and --claim need --issuer");
+            }
+            return Optional.empty();
+        }
+        Map<String, List<String>> required = new TreeMap<>();
+        for (String claim : claims) {
+            int equals = claim.indexOf('=');
+            if (equals < 1 || equals == claim.length() - 1) {
+                throw new IllegalArgumentException(
+                        "--claim must be NAME=PATTERN, such as repository=acme/shop, was '" + claim + "'");
+            }
+            required.computeIfAbsent(claim.substring(0, equals), name -> new ArrayList<>())
+                    .add(claim.substring(equals + 1));
+        }
+        return Optional.of(
+                new OidcTrust(ISSUERS.getOrDefault(issuer, issuer), audience == null ? "banyan" : audience, required));
+    }
+}

@@ -1,0 +1,152 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.membership.ControlSystem;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.overlay.security.NodeTls;
+import dev.banyan.overlay.warning.WarningBackoff;
+import dev.banyan.server.access.AccessDirectory;
+import dev.banyan.server.access.AuditLog;
+import dev.banyan.server.access.Authenticator;
+import dev.banyan.server.access.RemoteCertificates;
+import dev.banyan.server.access.RemoteSettings;
+import dev.banyan.server.access.RemoteTls;
+import dev.banyan.server.access.http.RemoteRoute;
+import dev.banyan.server.admin.AdminSettings;
+import dev.banyan.server.admin.routes.AdminServer;
+import dev.banyan.server.admin.routes.RemoteGateway;
+import dev.banyan.tree.config.Section;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.actor.typed.DispatcherSelector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Serves the remote port of a node, on each of its ActorSystems in turn. Not loaded if the port is disabled. Thread-safe. */
+final class RemotePort {
+    private static final Logger LOG = LoggerFactory.getLogger(RemotePort.class);
+    private static final Duration BIND_RETRY = Duration.ofSeconds(1);
+    private static final Duration CERTIFICATE_CHECK = Duration.ofSeconds(5);
+
+    private final AdminSettings admin;
+    private final NodeAdmin backend;
+    private final RemoteGateway gateway;
+
+    // Guarded by this object.
+    private final WarningBackoff warnings = new WarningBackoff();
+    private boolean hasServed;
+
+    private RemotePort(RemoteSettings settings, AdminSettings admin, OverlayNode node, NodeAdmin backend)
+            throws IOException {
+        this.admin = admin;
+        this.backend = backend;
+        AccessDirectory directory =
+                AccessDirectory.in(node.settings().stateDirectory().orElseThrow());
+        NodeTls own = node.trust().tls().orElseThrow();
+        RemoteTls tls = new RemoteTls(
+                settings,
+                directory,
+                () -> new RemoteCertificates.NodeIdentity(
+                        node.name(), own.signer(), own.trust().trusted()));
+        this.gateway = new RemoteGateway(
+                settings,
+                tls,
+                new Authenticator(directory, InstantSource.system()),
+                new AuditLog(directory),
+                this::features);
+    }
+
+    /** The routes of other packages. Each needs a sample in {@code RemoteSamples} of the tests. */
+    private List<RemoteRoute> features(ActorSystem<?> system) {
+        List<RemoteRoute> routes = new ArrayList<>();
+        return routes;
+    }
+
+    /** Checks what can be checked before the node joins its cluster. */
+    static void check(RemoteSettings settings, OverlaySettings all) {
+        settings.requireCertificates(Section.at(all.config(), "banyan"));
+        AdminServer.requireFreeRemotePort(settings);
+    }
+
+    /**
+     * Starts serving. Blocks.
+     *
+     * @throws OverlayException if the port cannot be bound or its certificate cannot be read
+     */
+    static RemotePort open(RemoteSettings settings, AdminSettings admin, OverlayNode node, NodeAdmin backend) {
+        try {
+            RemotePort port = new RemotePort(settings, admin, node, backend);
+            node.followControl(port::serve);
+            return port;
+        } catch (IOException e) {
+            throw new OverlayException("the remote port cannot start: " + e.getMessage(), e);
+        }
+    }
+
+    /** A failure aborts the first start. After a rebuild of the control plane, it is retried. */
+    private synchronized void serve(ActorSystem<?> system) {
+        if (system.getWhenTerminated().toCompletableFuture().isDone()) {
+            return;
+        }
+        CompletionStage<AdminServer> started = AdminServer.startRemote(system, admin, gateway, backend);
+        try {
+            started.toCompletableFuture()
+                    .orTimeout(ControlSystem.START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } catch (CompletionException e) {
+            OverlayException why = e.getCause() instanceof OverlayException known
+                    ? known
+                    : new OverlayException("the remote port cannot start: " + e.getCause(), e);
+            if (!hasServed) {
+                throw why;
+            }
+            warn(why.getMessage() + "; retrying");
+            CompletableFuture.delayedExecutor(BIND_RETRY.toMillis(), TimeUnit.MILLISECONDS)
+                    .execute(() -> serve(system));
+            return;
+        }
+        hasServed = true;
+        system.scheduler()
+                .scheduleWithFixedDelay(
+                        CERTIFICATE_CHECK,
+                        CERTIFICATE_CHECK,
+                        this::refreshCertificates,
+                        system.dispatchers().lookup(DispatcherSelector.blocking()));
+    }
+
+    private void refreshCertificates() {
+        try {
+            reload();
+        } catch (OverlayException e) {
+            warn(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Loads certificates that have changed, or throws an {@link OverlayException}. Blocks. */
+    void reload() {
+        try {
+            gateway.tls().refresh();
+        } catch (IOException e) {
+            throw new OverlayException("the remote port keeps its previous certificate: " + e.getMessage(), e);
+        }
+    }
+
+    private synchronized void warn(String message) {
+        if (warnings.takeDue(System.nanoTime())) {
+            LOG.warn("{}", message);
+        }
+    }
+
+    String url() {
+        return "https://" + gateway.settings().addresses().get(0);
+    }
+}
