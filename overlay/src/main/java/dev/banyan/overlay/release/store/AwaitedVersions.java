@@ -3,34 +3,53 @@ package dev.banyan.overlay.release.store;
 import dev.banyan.overlay.release.core.History;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The versions that have just been stored or chosen, and are not yet current or pinned. Their time of use does not protect them: eviction ignores it, and
- * the node's clock can jump or differ from that of the file system. Shared by all nodes of the JVM; thread-safe.
+ * The versions that have just been stored or chosen, and are not yet current or pinned. Eviction spares both kinds. Pruning spares a chosen version by
+ * its time of use, but that of an arrived one comes from the file system, whose clock may differ from the node's. Shared by all nodes of the JVM;
+ * thread-safe.
  */
 final class AwaitedVersions {
-    /** When each version was chosen, by its directory. Entries expire after {@link History#GRACE}. */
-    private static final Map<Path, Long> SINCE_NANOS = new ConcurrentHashMap<>();
+    /** By the directory of the version. Entries expire after {@link History#GRACE}. */
+    private static final Map<Path, Entry> ENTRIES = new ConcurrentHashMap<>();
+
+    private record Entry(long sinceNanos, boolean hasArrived) {
+        boolean hasExpired() {
+            return System.nanoTime() - sinceNanos > History.GRACE.toNanos();
+        }
+    }
 
     private AwaitedVersions() {}
 
     static void add(StoredVersion version) {
-        SINCE_NANOS.values().removeIf(AwaitedVersions::hasExpired);
-        SINCE_NANOS.put(version.directory(), System.nanoTime());
+        put(version, hasArrived(version));
+    }
+
+    static void addArrived(StoredVersion version) {
+        put(version, true);
+    }
+
+    private static void put(StoredVersion version, boolean hasArrived) {
+        ENTRIES.values().removeIf(Entry::hasExpired);
+        ENTRIES.put(version.directory(), new Entry(System.nanoTime(), hasArrived));
     }
 
     /** The history or a pin protects the version from now on. */
     static void remove(StoredVersion version) {
-        SINCE_NANOS.remove(version.directory());
+        ENTRIES.remove(version.directory());
     }
 
     static boolean contains(StoredVersion version) {
-        Long since = SINCE_NANOS.get(version.directory());
-        return since != null && !hasExpired(since);
+        return entry(version).isPresent();
     }
 
-    private static boolean hasExpired(long sinceNanos) {
-        return System.nanoTime() - sinceNanos > History.GRACE.toNanos();
+    static boolean hasArrived(StoredVersion version) {
+        return entry(version).filter(Entry::hasArrived).isPresent();
+    }
+
+    private static Optional<Entry> entry(StoredVersion version) {
+        return Optional.ofNullable(ENTRIES.get(version.directory())).filter(entry -> !entry.hasExpired());
     }
 }

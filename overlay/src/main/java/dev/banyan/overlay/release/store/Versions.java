@@ -270,7 +270,7 @@ public final class Versions {
             try {
                 AtomicFile.at(place, opener).moveFrom(holder);
                 StoredVersion added = new StoredVersion(number, place, metadata, Instant.now());
-                AwaitedVersions.add(added);
+                AwaitedVersions.addArrived(added);
                 ADDED.incrementAndGet();
                 return added;
             } catch (FileAlreadyExistsException | DirectoryNotEmptyException e) {
@@ -309,7 +309,6 @@ public final class Versions {
         Path receiveDirectory = parent.resolve("..").normalize();
         AtomicFile.at(target, opener).linkTo(receiveDirectory.relativize(version.linkTarget()), link);
         AwaitedVersions.remove(version);
-        replaced.ifPresent(AwaitedVersions::remove);
         try {
             save(next);
         } catch (IOException e) {
@@ -418,7 +417,8 @@ public final class Versions {
                 || history.current().isEmpty()
                 || history.goodNumbers().indexOf(history.currentNumber()) == 0;
         return unclaimed(all, history.surplus(), pins).stream()
-                .filter(version -> !open.get().uses(version.files()))
+                .filter(version ->
+                        !AwaitedVersions.contains(version) && !open.get().uses(version.files()))
                 .filter(version -> isVacated
                         || open.get().isComplete()
                         || version.lastUse().plus(History.GRACE).isBefore(now))
@@ -447,7 +447,7 @@ public final class Versions {
         return StoredImages.isName(String.valueOf(target.getFileName()));
     }
 
-    /** The candidates that are neither pinned nor awaited. */
+    /** The candidates that are not pinned, and have not just arrived. */
     private List<StoredVersion> unclaimed(List<StoredVersion> all, List<Version> candidates, Pins pins)
             throws IOException {
         List<StoredVersion> unclaimed = new ArrayList<>();
@@ -460,7 +460,7 @@ public final class Versions {
                 unclaimed.removeIf(version -> version.number() == pinned.number());
             });
         }
-        unclaimed.removeIf(AwaitedVersions::contains);
+        unclaimed.removeIf(AwaitedVersions::hasArrived);
         return unclaimed;
     }
 
