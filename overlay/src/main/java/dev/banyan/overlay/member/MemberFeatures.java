@@ -93,8 +93,14 @@ final class MemberFeatures {
                 settings.state().messageBytesMax() / 2,
                 host.nanoClock(),
                 lifecycle::awaitsContact));
-        this.releases = new Lazy<>(
-                () -> new Releases(self, state.questions(), valueBytesMax, storage.get(), this::sender, this::resolve));
+        this.releases = new Lazy<>(() -> new Releases(
+                self,
+                state.questions(),
+                valueBytesMax,
+                storage.get(),
+                this::sender,
+                this::resolve,
+                services.deployments().isStrict()));
         this.sessions = new GroupLifecycle<>(
                 new GroupLifecycle.Wiring<>(name, control, source, events, this::createFeatures, lifecycle),
                 host,

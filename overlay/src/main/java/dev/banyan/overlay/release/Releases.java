@@ -59,6 +59,7 @@ public final class Releases {
     private final UnaryOperator<List<String>> resolver;
     private final ReleaseStamps stamps;
     private final VersionSupply supply;
+    private final boolean isStrict;
 
     /**
      * Answers the other members from now on.
@@ -67,6 +68,7 @@ public final class Releases {
      * @param answerBytesMax longest answer
      * @param sender of the group's current session
      * @param resolver turns names, labels and selectors into names of members
+     * @param isStrict whether a rollback after a rollback must name its version
      */
     public Releases(
             String self,
@@ -74,13 +76,15 @@ public final class Releases {
             int answerBytesMax,
             ReceiveStorage storage,
             Supplier<? extends ReleaseSender> sender,
-            UnaryOperator<List<String>> resolver) {
+            UnaryOperator<List<String>> resolver,
+            boolean isStrict) {
         this.questions =
                 desk.reserved(TOPIC, TopicCodec.text(), TopicCodec.cbor(new TypeReference<List<HeldVersion>>() {}));
         this.answerBytesMax = answerBytesMax;
         this.storage = storage;
         this.sender = sender;
         this.resolver = resolver;
+        this.isStrict = isStrict;
         this.stamps =
                 new ReleaseStamps(desk, this::appliedMillis, storage.files().clock());
         this.supply = new VersionSupply(self, desk, storage, sender);
@@ -204,16 +208,27 @@ public final class Releases {
                     "a rollback has no dry run; 'banyan releases " + directory + "' lists the versions");
         }
         List<String> selection = resolver.apply(options.receivers());
+        VersionSurvey survey = survey(answers, directory);
         RollbackPlan plan;
         try {
-            plan = RollbackPlan.of(directory, survey(answers, directory), selection, version);
+            plan = RollbackPlan.of(directory, survey, selection, version);
         } catch (RollbackRefusedException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);
+        }
+        boolean goesFurtherBack = version.isEmpty() && RollbackPlan.isRolledBack(survey, selection);
+        if (goesFurtherBack && isStrict) {
+            throw new OverlayException(directory
+                    + " has already been rolled back, so nothing was changed; to go further back, name the version: --version-id "
+                    + plan.version().shortText());
         }
         List<String> silent = answers.silent().stream()
                 .filter(member -> version.isEmpty() && (selection.isEmpty() || selection.contains(member)))
                 .toList();
         List<String> notes = new ArrayList<>();
+        if (goesFurtherBack) {
+            notes.add(
+                    "the last release has been rolled back, so this undoes a further one; to refuse that without --version-id, set banyan.deploy.strict = on");
+        }
         note(notes, "the version was chosen without a response from ", silent);
         note(notes, "version " + plan.version().shortText() + " is already current on ", plan.unchanged());
         note(notes, "an older Banyan neither checks its copy nor reports a skipped hook on ", plan.older());

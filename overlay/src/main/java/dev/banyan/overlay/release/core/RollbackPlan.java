@@ -56,6 +56,22 @@ public record RollbackPlan(
                 those(running, member -> mayMistake(survey, member, version)));
     }
 
+    /** Whether the latest release of the selected members is current on none of them, so that a rollback without a version would undo an earlier one. */
+    public static boolean isRolledBack(VersionSurvey survey, List<String> selection) {
+        List<History> running = survey.members().stream()
+                .filter(member -> selection.isEmpty() || selection.contains(member))
+                .map(survey::of)
+                .filter(history -> history.current().isPresent())
+                .toList();
+        if (running.isEmpty()) {
+            return false;
+        }
+        ReleaseStamp current = lastRelease(survey, latest(survey, running));
+        return running.stream()
+                .flatMap(history -> history.versions().stream())
+                .anyMatch(version -> version.released().isAfter(current));
+    }
+
     /** The result of a member as it counts for this rollback; empty if it does not count. */
     public Optional<MemberState> count(String member, MemberState reported) {
         if (!(reported instanceof MemberState.Verified)) {

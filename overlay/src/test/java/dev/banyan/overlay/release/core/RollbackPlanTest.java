@@ -94,6 +94,21 @@ class RollbackPlanTest {
     }
 
     @Test
+    void aFinishedRollbackIsRecognisedAlsoIfOnlyACanaryHadTheRelease() {
+        releaseACanary();
+        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members, older), List.of()))
+                .isFalse();
+
+        History canary = members.get("a");
+        members.put("a", canary.rollBack(canary.find(GOOD).orElseThrow(), new ReleaseStamp(99, "build/1/99"), 99));
+
+        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members, older), List.of()))
+                .isTrue();
+        assertThat(RollbackPlan.isRolledBack(new VersionSurvey(members, older), List.of("b")))
+                .isFalse();
+    }
+
+    @Test
     void onlyMembersThatHaveTheDirectoryCanFail() throws Exception {
         releaseACanary();
         members.put("build", History.EMPTY);
