@@ -322,6 +322,11 @@ public interface Group {
     /** Returns the event log: the last 500 events ({@code banyan.journal-size}), oldest first. */
     List<OverlayEvent> journal();
 
+    /** Returns the last 64 rollouts that this node has resumed, taken over, or lost to another deployer while it was disconnected, oldest first. */
+    default List<RolloutTakeover> takeovers() {
+        return List.of();
+    }
+
     /**
      * Leaves the group gracefully. The node first reports its completed transfers to their sources and lets its
      * children move to other parents. Partial files are deleted. {@link Overlay#join} can join the group again.

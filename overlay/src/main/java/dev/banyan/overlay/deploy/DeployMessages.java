@@ -5,6 +5,8 @@ import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Permits;
+import dev.banyan.overlay.deploy.core.Position;
+import dev.banyan.overlay.deploy.core.Progress;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.deploy.core.Tickets;
@@ -36,8 +38,24 @@ final class DeployMessages {
      * @param author the node whose record the member must follow
      * @param verify whether the member is to read its files
      * @param scope if the head is an abort or a rollback, the selector of the members that it applies to
+     * @param position if the survey is about an unfinished rollout, its state on the sender
      */
-    record Probe(DeploymentKey key, String author, String selector, boolean verify, Optional<String> scope) {}
+    record Probe(
+            DeploymentKey key,
+            String author,
+            String selector,
+            boolean verify,
+            Optional<String> scope,
+            Optional<Position> position) {
+        Probe(DeploymentKey key, String author, String selector, boolean verify, Optional<String> scope) {
+            this(key, author, selector, verify, scope, Optional.empty());
+        }
+
+        /** The same question about the records of another author. */
+        Probe from(String other) {
+            return new Probe(key, other, selector, verify, scope, position);
+        }
+    }
 
     /** The reason for a {@link Want}. */
     enum Purpose {
@@ -138,6 +156,20 @@ final class DeployMessages {
                         .flag(probe.verify()));
         // After the list, where earlier releases ignore them.
         probes.forEach(probe -> out.texts(probe.scope().stream().toList()));
+        probes.forEach(probe -> out.list(
+                probe.position().stream().toList(),
+                (fields, position) -> fields.number(position.number())
+                        .text(position.id())
+                        .number(position.turn().epoch())
+                        .text(position.turn().driver())
+                        .number(position.turn().step())));
+    }
+
+    private static Position position(FieldReader in) {
+        return new Position(
+                LedgerCodec.count(in),
+                LedgerCodec.id(in),
+                new Progress.Turn(LedgerCodec.count(in), LedgerCodec.node(in), LedgerCodec.count(in)));
     }
 
     private static List<Probe> probes(FieldReader in) {
@@ -156,6 +188,15 @@ final class DeployMessages {
                     one.selector(),
                     one.verify(),
                     in.list(1, LedgerCodec::selector).stream().findFirst()));
+        }
+        if (in.hasMore()) {
+            probes.replaceAll(one -> new Probe(
+                    one.key(),
+                    one.author(),
+                    one.selector(),
+                    one.verify(),
+                    one.scope(),
+                    in.list(1, DeployMessages::position).stream().findFirst()));
         }
         return probes;
     }

@@ -54,7 +54,9 @@ public final class DeploymentRecords {
     private final LedgerIndex index = new LedgerIndex();
 
     private final ForeignLedgers foreign = new ForeignLedgers();
-    private final Map<String, Consumer<String>> listeners = new ConcurrentHashMap<>();
+
+    /** Each with the name of its group. */
+    private final Set<Map.Entry<String, Consumer<String>>> listeners = ConcurrentHashMap.newKeySet();
 
     /** @param stored the service's current records */
     DeploymentRecords(String self, DeploySettings settings, RecordService service, List<DurableRecord> stored) {
@@ -89,8 +91,9 @@ public final class DeploymentRecords {
         record.ifPresentOrElse(stored -> records.put(id, stored), () -> records.remove(id));
         if (isTrusted(id.author())) {
             index.put(id, record.flatMap(DeploymentRecords::decode))
-                    .forEach(name ->
-                            listeners.getOrDefault(name.group(), ignored -> {}).accept(name.name()));
+                    .forEach(name -> listeners.stream()
+                            .filter(listener -> listener.getKey().equals(name.group()))
+                            .forEach(listener -> listener.getValue().accept(name.name())));
         } else {
             foreign.changed(id, record);
         }
@@ -101,6 +104,11 @@ public final class DeploymentRecords {
         return Optional.ofNullable(revocations.get(CertificateNames.normalized(member)))
                 .filter(revocation -> !revocation.replaced())
                 .map(Revocation::at);
+    }
+
+    /** Whether this node lists itself in {@code banyan.deploy.from}, or has recorded a deployment. */
+    boolean isDeployer() {
+        return settings.follows(self) || ownKeys.stream().anyMatch(key -> key.startsWith(LedgerIndex.PREFIX));
     }
 
     private boolean isTrusted(String author) {
@@ -116,13 +124,13 @@ public final class DeploymentRecords {
         }
     }
 
-    /** Sets the receiver of the names whose ledgers change in a group. It must not block. */
+    /** Adds a receiver of the names whose ledgers change in a group. It must not block. */
     void listen(String group, Consumer<String> listener) {
-        listeners.put(group, listener);
+        listeners.add(Map.entry(group, listener));
     }
 
     void unlisten(String group, Consumer<String> listener) {
-        listeners.remove(group, listener);
+        listeners.remove(Map.entry(group, listener));
     }
 
     /** The ledgers that this member follows, by environment. */

@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.RolloutTakeover;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.SupplyPlan;
 import dev.banyan.overlay.release.VersionSupply;
@@ -81,15 +82,18 @@ public final class DeploymentService {
     }
 
     private Report report(DeployMessages.Probe probe) {
-        return followers
-                .report(probe)
+        Report report = followers.report(probe);
+        return probe.position()
+                .map(position -> position.describe(report, context.trusted(probe.key())))
+                .orElse(report)
                 .with(Report.Flag.DRIVES, rollouts.drives(probe.key()))
                 .with(Report.Flag.FORMAT_2, true);
     }
 
-    /** Starts to follow deployments. */
+    /** Starts to follow deployments and, on a deployer, to continue the rollouts that have no driver. */
     public void start(CompletionStage<?> placed) {
         followers.start(placed);
+        rollouts.watch(placed);
     }
 
     /** This member's labels or its receive directory have changed. */
@@ -101,6 +105,7 @@ public final class DeploymentService {
     /** Stops following and driving, without blocking. An activation in progress continues at the next start. */
     public void stop() {
         followers.stop();
+        rollouts.stop();
         images.stop();
         imageThread.stop();
         context.thread().stop();
@@ -115,6 +120,11 @@ public final class DeploymentService {
     /** This member's state in the deployments that it follows. */
     public List<NodeStatus.Deployment> summary() {
         return followers.summary();
+    }
+
+    /** As {@link dev.banyan.overlay.Group#takeovers}. */
+    public List<RolloutTakeover> takeovers() {
+        return rollouts.takeovers();
     }
 
     /** The commands and queries. */

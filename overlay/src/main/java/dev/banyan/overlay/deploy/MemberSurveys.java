@@ -4,6 +4,7 @@ import dev.banyan.overlay.QueryResult;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.Position;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
 import dev.banyan.overlay.state.QueryService;
@@ -66,7 +67,7 @@ final class MemberSurveys {
     /** The probe for the members' states in a generation. */
     static DeployMessages.Probe probe(DeploymentKey key, Generation head, boolean verify) {
         return new DeployMessages.Probe(
-                key, head.progress().turn().driver(), head.selector(), verify, head.revertedScope());
+                key, head.progress().turn().driver(), head.selector(), verify, head.revertedScope(), Position.of(head));
     }
 
     CompletableFuture<Survey> ask(DeployMessages.Probe probe) {

@@ -1,30 +1,71 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.RolloutTakeover;
 import dev.banyan.overlay.deploy.core.Driver;
 import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Position;
 import dev.banyan.overlay.deploy.core.Progress;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Standby;
+import dev.banyan.overlay.deploy.core.Survey;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a {@link Driver} for each rollout that this node has started or resumed since it joined the group. On the {@link DeployThread}. */
+/**
+ * Runs a {@link Driver} for each unfinished rollout that this node drives and, on a deployer, a {@link Standby} for each other one. On the {@link
+ * DeployThread}.
+ */
 final class Rollouts {
     private static final Logger LOG = LoggerFactory.getLogger(Rollouts.class);
 
     /** A rollout can be held for days, so its members are queried less often then. */
     private static final int HELD_SLOWDOWN = 5;
 
+    /** The takeovers that the event log shows. */
+    private static final int TAKEOVERS_MAX = 64;
+
     private record Run(DeploymentKey key, Generation started, Driver driver) {}
 
     private final DeployContext context;
     private final MemberSurveys surveys;
     private final Map<DeploymentKey, Run> runs = new ConcurrentHashMap<>();
+    private final Map<DeploymentKey, Standby> standbys = new HashMap<>();
+
+    /** The names whose review is queued. */
+    private final Set<String> changed = ConcurrentHashMap.newKeySet();
+
+    private final Consumer<String> listener = this::changed;
+    private volatile boolean started;
+    private volatile List<RolloutTakeover> takeovers = List.of();
 
     Rollouts(DeployContext context, MemberSurveys surveys) {
         this.context = context;
         this.surveys = surveys;
+    }
+
+    /** Watches for rollouts without a driver once the member has a position in the tree, and its damaged records have been replaced. Any thread. */
+    void watch(CompletionStage<?> placed) {
+        context.records().listen(context.host().group(), listener);
+        placed.runAfterBoth(context.records().restored(), () -> {
+            started = true;
+            context.records().trustedNames(context.host().group()).forEach(this::changed);
+        });
+    }
+
+    /** Any thread. */
+    void stop() {
+        context.records().unlisten(context.host().group(), listener);
     }
 
     /** Any thread. */
@@ -32,24 +73,35 @@ final class Rollouts {
         return runs.containsKey(key);
     }
 
+    /** The last ones in which this node took part, oldest first. Any thread. */
+    List<RolloutTakeover> takeovers() {
+        return takeovers;
+    }
+
     /** Records the result of a command, and drives it if necessary. */
     void start(DeploymentKey key, Generation generation) {
-        Run run = new Run(key, generation, new Driver());
         Run previous = runs.get(key);
-        if (generation.phase().isWatched()) {
-            // Before the record is written, so that no survey finds the rollout without a driver.
-            runs.put(key, run);
-            context.thread().execute(() -> poll(run));
-        }
+        // Before the record is written, so that no survey finds the rollout without a driver.
+        Optional<Run> run = generation.phase().isWatched() ? Optional.of(drive(key, generation)) : Optional.empty();
         try {
             write(key, generation);
         } catch (RuntimeException e) {
             // The command has failed, so the rollout that it would have superseded continues.
-            if (previous != null) {
-                runs.replace(key, run, previous);
-            }
+            run.ifPresent(failed -> runs.compute(key, (same, current) -> previous));
             throw e;
         }
+    }
+
+    private Run drive(DeploymentKey key, Generation generation) {
+        Run run = new Run(key, generation, new Driver(deployers()));
+        runs.put(key, run);
+        standbys.remove(key);
+        context.thread().execute(() -> poll(run));
+        return run;
+    }
+
+    private Set<String> deployers() {
+        return Set.copyOf(context.settings().from());
     }
 
     private void write(DeploymentKey key, Generation generation) {
@@ -74,27 +126,143 @@ final class Rollouts {
     private void poll(Run run) {
         Generation head = driven(run).orElse(null);
         if (head == null) {
-            runs.remove(run.key(), run);
+            if (runs.remove(run.key(), run)) {
+                reportSuccessor(run);
+            }
+            standBy(run.key(), false);
             return;
         }
+        long askedNanos = System.nanoTime();
         var unused = surveys.ask(MemberSurveys.probe(run.key(), head, false))
                 .thenAcceptAsync(
                         survey -> driven(run)
+                                .filter(now -> isFresh(askedNanos))
                                 .ifPresent(now -> run.driver()
                                         .step(context.host().nowNanos(), now, survey)
                                         .ifPresent(next -> write(run.key(), now.with(next)))),
                         context.thread())
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                context.thread()
+                                        .later(
+                                                MemberSurveys.interval(context.host())
+                                                                .toNanos()
+                                                        * (head.phase().isDriven() ? 1 : HELD_SLOWDOWN),
+                                                () -> poll(run));
+                            } else if (runs.remove(run.key(), run)) {
+                                LOG.error(
+                                        "cannot drive the rollout of {}; another deployer takes over, or this node tries again",
+                                        run.key(),
+                                        failure);
+                                standBy(run.key(), true);
+                            }
+                        },
+                        context.thread());
+    }
+
+    /** A survey from before a pause of this process may predate a takeover. The host's clock omits such pauses. */
+    private static boolean isFresh(long askedNanos) {
+        return System.nanoTime() - askedNanos < Standby.TAKEOVER.toNanos();
+    }
+
+    private void reportSuccessor(Run run) {
+        context.trusted(run.key())
+                .find(run.started().id())
+                .filter(now -> now.progress().turn().isTakeover()
+                        && !now.progress().turn().driver().equals(context.self()))
+                .ifPresent(now -> reportTakeover(run.key(), now, context.self()));
+    }
+
+    private void reportTakeover(DeploymentKey key, Generation generation, String former) {
+        String driver = generation.progress().turn().driver();
+        long number = generation.intent().number();
+        if (driver.equals(former)) {
+            LOG.info("{} has resumed generation {} of {}", driver, number, key);
+        } else {
+            LOG.warn("{} has taken over generation {} of {} from {}", driver, number, key, former);
+        }
+        takeovers = Stream.concat(
+                        takeovers.stream(),
+                        Stream.of(new RolloutTakeover(Instant.now(), key.encoded(), number, former, driver)))
+                .skip(takeovers.size() == TAKEOVERS_MAX ? 1 : 0)
+                .toList();
+    }
+
+    private void changed(String name) {
+        if (started && context.records().isDeployer() && changed.add(name)) {
+            context.thread().execute(() -> {
+                changed.remove(name);
+                context.trusted(name)
+                        .keySet()
+                        .forEach(environment -> standBy(new DeploymentKey(name, environment), false));
+            });
+        }
+    }
+
+    private Optional<Generation> unfinished(DeploymentKey key) {
+        return context.trusted(key).live().filter(head -> head.phase().isWatched());
+    }
+
+    private void standBy(DeploymentKey key, boolean hasFailed) {
+        Generation head = unfinished(key).orElse(null);
+        if (head != null && !drives(key) && !standbys.containsKey(key)) {
+            Standby standby = new Standby(context.self(), deployers(), hasFailed);
+            standbys.put(key, standby);
+            boolean isOwn = head.progress().turn().driver().equals(context.self());
+            context.thread().later(isOwn ? 0 : Standby.INTERVAL.toNanos(), () -> poll(key, standby));
+        }
+    }
+
+    private void poll(DeploymentKey key, Standby standby) {
+        Generation head = unfinished(key).orElse(null);
+        if (head == null || !standby.equals(standbys.get(key))) {
+            standbys.remove(key, standby);
+            return;
+        }
+        long askedNanos = System.nanoTime();
+        var unused = survey(key, head)
+                .thenAcceptAsync(
+                        survey -> unfinished(key)
+                                .filter(now -> standby.equals(standbys.get(key))
+                                        && Position.of(now).equals(Position.of(head))
+                                        && isFresh(askedNanos))
+                                .flatMap(now -> standby.step(context.host().nowNanos(), now, survey))
+                                .ifPresent(next -> takeOver(key, head, next)),
+                        context.thread())
                 .whenComplete((done, failure) -> {
-                    if (failure == null) {
-                        context.thread()
-                                .later(
-                                        MemberSurveys.interval(context.host()).toNanos()
-                                                * (head.phase().isDriven() ? 1 : HELD_SLOWDOWN),
-                                        () -> poll(run));
-                    } else if (runs.remove(run.key(), run) && !context.thread().isStopped()) {
-                        LOG.error(
-                                "the rollout of {} has paused; resume it on this or another node", run.key(), failure);
+                    if (failure != null) {
+                        LOG.debug("cannot survey the members about {}", key, failure);
                     }
+                    context.thread().later(Standby.INTERVAL.toNanos(), () -> poll(key, standby));
                 });
+    }
+
+    /** Asks only the driver, for as long as it drives. */
+    private CompletableFuture<Survey> survey(DeploymentKey key, Generation head) {
+        String driver = head.progress().turn().driver();
+        DeployMessages.Probe probe = MemberSurveys.probe(key, head, false).from(context.self());
+        return surveys.askOnly(List.of(driver), probe)
+                .thenCompose(answer -> answer.filter(survey -> survey.is(driver, Report.Flag.DRIVES))
+                        .map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> surveys.ask(probe)));
+    }
+
+    private void takeOver(DeploymentKey key, Generation head, Generation next) {
+        try {
+            if (next.equals(head)) {
+                drive(key, head);
+            } else {
+                context.records()
+                        .requireRoomFor(
+                                context.host().group(), key, context.host().earlierMembers());
+                start(key, next);
+            }
+            reportTakeover(key, next, head.progress().turn().driver());
+        } catch (RuntimeException e) {
+            LOG.error("cannot take over the rollout of {}; another deployer does, or this node tries again", key, e);
+            standbys.remove(key);
+            standBy(key, true);
+        }
     }
 }

@@ -35,14 +35,17 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         boolean isSettled = survey.reports().values().stream().noneMatch(this::isUnsettled);
         DeploymentState state = state(ledger, head);
         String reason = reason(head);
-        if (head.phase().isDriven() && !isDriven()) {
+        if (head.phase().isDriven() && survey.isOutdated()) {
+            reason =
+                    "the members know a later state; if this persists, list all deployers in banyan.deploy.from on this node";
+        } else if (head.phase().isDriven() && !isDriven()) {
             state = DeploymentState.PAUSED;
             reason = "its driver " + head.progress().turn().driver() + " has stopped or does not respond";
         } else if (head.reverts() && !isSettled) {
             state = DeploymentState.ROLLING_BACK;
         } else if (head.phase() == Progress.Phase.HELD && !isDriven()) {
             reason = "its driver " + head.progress().turn().driver()
-                    + " has stopped, so failures count when it is resumed";
+                    + " has stopped, so failures count when a deployer takes over";
         } else if (isBaking()) {
             reason = "baking for " + Durations.text(head.intent().strategy().bake());
         }
@@ -164,7 +167,10 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
             case PAUSED ->
                 migration.state() == Migration.State.UNKNOWN
                         ? "the outcome of the migration on " + migration.member() + " is unknown"
-                        : "paused by " + progress.turn().driver();
+                        : "paused by "
+                                + (progress.turn().isTakeover()
+                                        ? "an operator"
+                                        : progress.turn().driver());
             case FAILED -> "paused after a failure on " + failed;
             case ABORTED -> failed.isEmpty() ? "was ended by " + progress.turn().driver() : "failed on " + failed;
             case RUNNING -> migration.state() == Migration.State.RUNNING ? "migrating on " + migration.member() : "";

@@ -11,6 +11,7 @@ import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.ReceivedFile;
 import dev.banyan.overlay.ReleaseVersion;
+import dev.banyan.overlay.RolloutTakeover;
 import dev.banyan.overlay.RoundTrip;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
@@ -398,6 +399,14 @@ public final class GroupMember implements Group {
     @Override
     public List<OverlayEvent> journal() {
         return features.events.journal();
+    }
+
+    @Override
+    public List<RolloutTakeover> takeovers() {
+        return features.deployments
+                .ifStarted()
+                .map(started -> started.takeovers())
+                .orElse(List.of());
     }
 
     @Override

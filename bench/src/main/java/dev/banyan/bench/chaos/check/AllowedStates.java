@@ -78,23 +78,10 @@ final class AllowedStates {
         };
     }
 
-    /** Returns whether the deployment may wait for an operator. */
+    /** Returns whether the deployment may wait for an operator. A lost driver is no excuse, because a deployer takes over. */
     boolean mayStayUnfinished(Event<Rollout> view) {
-        return switch (view.fact().state()) {
-            case "PAUSED" ->
-                history.last(Deployed.class, this::mayHaveLostDriver).isPresent();
-            case "FAILED" ->
-                view.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, view));
-            default -> false;
-        };
-    }
-
-    private boolean mayHaveLostDriver(Event<Deployed> deploy) {
-        return !deploy.fact().result().succeeded()
-                && history.last(Rollout.class, report -> report.fact().ofCommand() && report.start() == deploy.start())
-                        .isEmpty()
-                && (history.stopped(deploy.node(), deploy.start(), history.healedAt())
-                        || history.had(FaultKind.DISK_FULL, deploy.node(), deploy.start(), history.healedAt()));
+        return view.fact().state().equals("FAILED")
+                && view.fact().members().keySet().stream().noneMatch(member -> hasStableVersion(member, view));
     }
 
     private static boolean cannotDownload(Target target) {

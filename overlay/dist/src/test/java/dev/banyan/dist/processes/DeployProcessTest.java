@@ -3,8 +3,8 @@ package dev.banyan.dist.processes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.server.Main;
-import dev.banyan.server.cli.RecordedConsole;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.server.CommandProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A rollout whose driver is killed. */
+/** Rollouts whose driver is killed or frozen. */
 @Tag("long")
 class DeployProcessTest {
     @TempDir
@@ -24,7 +24,7 @@ class DeployProcessTest {
     }
 
     @Test
-    void anotherDeployerResumesItWithoutSkippingOrRepeatingAHook() throws Exception {
+    void anotherDeployerTakesOverWithoutSkippingOrRepeatingAHook() throws Exception {
         Path gate = directory.resolve("gate");
         Path build = Files.createDirectories(directory.resolve("shop"));
         // Only the canary passes before the gate opens.
@@ -60,24 +60,121 @@ class DeployProcessTest {
             NodeProcess finished = fleet.node("n3");
             finished.kill();
             finished.start();
-            await().until(() ->
-                    successor.get("/v1/deployments/shop").at("/counts/CURRENT").asInt() == 3);
-            RecordedConsole console = RecordedConsole.piped();
-            assertThat(Main.run(
-                            console.console(),
-                            "deployments",
-                            "resume",
-                            "shop",
-                            "--timeout",
-                            "3m",
-                            "--node",
-                            successor.config.toString()))
-                    .as(console.err())
-                    .isZero();
+            awaitState(successor, "SUCCEEDED");
 
             for (NodeProcess node : fleet.without(driver)) {
                 assertThat(hookRuns(node)).as(node.name).containsExactly("ran");
             }
+            assertThat(successor.run("deployments shop")).contains("n1, which has taken over from n2");
+            assertThat(successor.run("journal")).contains("n1 took over a rollout from n2 (generation 1 of shop)");
         }
+    }
+
+    @Test
+    @Tag("extended")
+    void theFleetReturnsToTheStableVersionAfterTheJobAndThenTheDriverDieWhileTheCanaryFails() throws Exception {
+        try (ProcessFleet fleet = stableFleet()) {
+            NodeProcess driver = fleet.node("n2");
+            try (CommandProcess job = deploy(driver, "2", "--canary 1 --interval 10m --health-timeout 5s")) {
+                await().until(() -> hookRuns(fleet.node("n3")).contains("2"));
+                assertThat(job.err()).doesNotContain("failed");
+            }
+            driver.kill();
+
+            Files.createFile(directory.resolve("broken-2"));
+
+            awaitState(fleet.node("n1"), "ROLLED_BACK");
+            assertThat(hookRuns(fleet.node("n3"))).containsExactly("1", "2", "1");
+            assertThat(hookRuns(fleet.node("n4"))).containsExactly("1");
+            assertThat(fleet.node("n3").received("shop/version")).hasContent("1");
+            assertThat(fleet.node("n1").output()).contains("n1 has taken over generation 2 of shop from n2");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void aRestartedDriverResumesItsRollout() throws Exception {
+        try (ProcessFleet fleet = stableFleet()) {
+            NodeProcess driver = fleet.node("n2");
+            Path gate = Files.createFile(directory.resolve("broken-2"));
+            try (CommandProcess job = deploy(driver, "2", "--canary 1 --health-timeout 5m --detach")) {
+                assertThat(job.exitCode()).as(job.err()).isZero();
+            }
+            await().until(() -> hookRuns(fleet.node("n3")).contains("2"));
+            // The other deployer is demoted, so that only the driver can continue.
+            fleet.node("n1").kill();
+            driver.kill();
+            Files.delete(gate);
+
+            fleet.node("n1").configure("deploy.from = [n2]");
+            fleet.startDead();
+
+            awaitState(fleet.node("n3"), "SUCCEEDED");
+            assertThat(hookRuns(fleet.node("n3"))).containsExactly("1", "2");
+            assertThat(hookRuns(fleet.node("n4"))).containsExactly("1", "2");
+            assertThat(driver.run("journal")).contains("n2 resumed its rollout");
+        }
+    }
+
+    @Test
+    @Tag("extended")
+    void theCommandOfAFrozenDriverReportsTheResultOfItsSuccessor() throws Exception {
+        try (ProcessFleet fleet = stableFleet()) {
+            NodeProcess driver = fleet.node("n2");
+            Path gate = Files.createFile(directory.resolve("broken-2"));
+            try (CommandProcess job = deploy(driver, "2", "--canary 1 --health-timeout 5m")) {
+                await().until(() -> hookRuns(fleet.node("n3")).contains("2"));
+                driver.signal("STOP");
+                Files.delete(gate);
+                awaitState(fleet.node("n1"), "SUCCEEDED");
+
+                driver.signal("CONT");
+
+                assertThat(job.exitCode()).as(job.out() + job.err()).isZero();
+                assertThat(job.out()).contains("n1 has taken over from n2", "shop: succeeded");
+            }
+            assertThat(hookRuns(fleet.node("n4"))).containsExactly("1", "2");
+            await().untilAsserted(() -> assertThat(driver.run("journal")).contains("n1 took over a rollout from n2"));
+        }
+    }
+
+    /** Two deployers, and two servers on version 1. The health check of a version fails while the file {@code broken-VERSION} exists. */
+    private ProcessFleet stableFleet() throws Exception {
+        String settings = """
+                link.threads = 1, security.insecure = on, deploy.from = [n1, n2], labels.node = ${banyan.name}
+                receive.hook = ["/bin/sh", "-c", "cat $BANYAN_PATH/version >>$BANYAN_PATH.log"]
+                receive.health-check = ["/bin/sh", "-c", "[ ! -e %s/broken-$(cat $BANYAN_PATH/version) ]"]
+                """.formatted(directory);
+        ProcessFleet fleet = ProcessFleet.withEdges(directory, 4, settings).startAll();
+        try (CommandProcess job = deploy(fleet.node("n2"), "1", "--batch 2")) {
+            assertThat(job.exitCode()).as(job.err()).isZero();
+            return fleet;
+        } catch (Exception | AssertionError e) {
+            fleet.close();
+            throw e;
+        }
+    }
+
+    private CommandProcess deploy(NodeProcess node, String version, String options) throws IOException {
+        Path build = Files.createDirectories(directory.resolve("build-" + version));
+        Files.writeString(build.resolve("version"), version + "\n");
+        return CommandProcess.start(CommandProcess.from(
+                CommandProcess.THIS_BUILD,
+                NodeProcess.words(
+                        "deploy --name shop --where node!=n1,node!=n2 --min-healthy 0s " + options + " --node",
+                        node.config,
+                        build)));
+    }
+
+    private static void awaitState(NodeProcess node, String state) {
+        await().ignoreExceptions().untilAsserted(() -> {
+            JsonNode report = node.get("/v1/deployments/shop");
+            assertThat(report.at("/generation/state").asText())
+                    .as(report.toString())
+                    .isEqualTo(state);
+            assertThat(report.path("finished").asBoolean())
+                    .as(report.toString())
+                    .isTrue();
+        });
     }
 }

@@ -2,17 +2,46 @@ package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.OverlayEvent;
 import dev.banyan.overlay.PlaceReason;
+import dev.banyan.overlay.RolloutTakeover;
 import dev.banyan.overlay.status.JsonNumbers;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Converts events to the entries of the admin API's event log. */
 final class JournalEntries {
     private JournalEntries() {}
+
+    /** Merges the takeovers into the events by time. The events keep their order, even if the clock has been set back. */
+    static List<JournalEntry> of(List<OverlayEvent> events, List<RolloutTakeover> takeovers) {
+        List<JournalEntry> entries = new ArrayList<>();
+        Deque<RolloutTakeover> later = new ArrayDeque<>(takeovers);
+        for (OverlayEvent event : events) {
+            while (!later.isEmpty() && later.getFirst().at().isBefore(event.at())) {
+                takeover(later.removeFirst()).ifPresent(entries::add);
+            }
+            of(event).ifPresent(entries::add);
+        }
+        later.forEach(one -> takeover(one).ifPresent(entries::add));
+        return entries;
+    }
+
+    private static Optional<JournalEntry> takeover(RolloutTakeover one) {
+        return entry(
+                one.at(),
+                "ROLLOUT_TAKEN_OVER",
+                one.from(),
+                one.to(),
+                null,
+                "generation " + one.generation() + " of " + one.deployment());
+    }
 
     /** Returns empty for events that the log omits, such as changes deeper in the subtree. */
     static Optional<JournalEntry> of(OverlayEvent event) {

@@ -114,10 +114,7 @@ final class NodeAdmin implements AdminBackend {
 
     @Override
     public List<JournalEntry> journal(int limit) {
-        List<JournalEntry> entries = group.journal().stream()
-                .map(JournalEntries::of)
-                .flatMap(Optional::stream)
-                .toList();
+        List<JournalEntry> entries = JournalEntries.of(group.journal(), group.takeovers());
         return entries.subList(Math.max(0, entries.size() - limit), entries.size());
     }
 

@@ -69,10 +69,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
             requireNoMigration(running.progress().migration());
         }
         if (running != null && !supersede) {
-            throw new CommandRefusedException(
-                    "generation " + running.intent().number() + " of " + name + " is still being rolled out by "
-                            + running.progress().turn().driver()
-                            + "; wait for it, resume it, roll it back, or deploy with --supersede");
+            throw new CommandRefusedException("generation " + running.intent().number() + " of " + name + " "
+                    + obstacle(running) + "resume it, roll it back, or deploy with --supersede");
         }
         // A node that is cut off may add one generation to those that the others know. With two, it would get ahead of
         // their rollback.
@@ -91,6 +89,21 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
                             : "no member matches " + selector)
                     + "; check 'banyan members', or wait for the first target with --min-reachable 0");
         }
+    }
+
+    /** Describes an unfinished rollout, and advises waiting only if it can end without an operator. */
+    private String obstacle(Generation running) {
+        String driver = running.progress().turn().driver();
+        if (survey.is(driver, Report.Flag.DRIVES)) {
+            return "is still being rolled out by " + driver + "; wait for it, ";
+        }
+        if (!running.phase().isDriven()) {
+            return "is paused; ";
+        }
+        return "has lost its driver " + driver
+                + (Quorum.of(running, survey).mayTakeOver()
+                        ? "; try again when another deployer has finished it, or "
+                        : ", and too few targets respond for a takeover; ");
     }
 
     /** The next migration waits for a running one only if it runs on the same member. */

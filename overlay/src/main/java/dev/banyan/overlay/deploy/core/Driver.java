@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Advances one rollout for one epoch, from surveys of the members. It needs only the ledger to begin, so any node can take over.
+ * Advances one rollout for one epoch, from surveys of the members. It needs only the ledger to begin, so any deployer can take over.
  *
  * <p>A pure state machine: one thread, time and a survey in, the next progress out.
  */
@@ -43,6 +43,7 @@ public final class Driver {
         }
     }
 
+    private final Set<String> deployers;
     private final Map<String, Silence> silences = new TreeMap<>();
 
     /** The members of the open wave, and those among them that have not finished. */
@@ -63,16 +64,30 @@ public final class Driver {
     private int waveNumber;
     private OptionalLong waveEndNanos = OptionalLong.empty();
 
+    /** Whether so many targets have learned of this driver's takeover that the former driver can start no wave. */
+    private boolean hasFenced;
+
+    /** @param deployers the names in {@code banyan.deploy.from}, in any case */
+    public Driver(Set<String> deployers) {
+        this.deployers = deployers;
+    }
+
     /** Returns the progress to record; empty if the rollout has to wait. The generation must be in a watched phase. */
     public Optional<Progress> step(long nowNanos, Generation head, Survey raw) {
         steps++;
         Survey survey = raw.relativeTo(head);
+        if (survey.isOutdated()) {
+            return Optional.empty();
+        }
         Progress progress = head.progress();
         Strategy.Gate gate = head.intent().strategy().gate();
+        Quorum quorum = Quorum.of(head, survey);
+        hasFenced |= !progress.turn().isTakeover()
+                || quorum.without(unaware(survey).size()).mayTakeOver();
         trackWave(head, survey);
         trackSwitched(progress, survey);
         Targets targets = progress.targets().updated(survey).withSwitched(switched);
-        if (isCutOff(gate, targets, survey)) {
+        if (isCutOff(gate, targets, survey) || mayHaveSuccessor(quorum, survey)) {
             silences.clear();
             bakeStartNanos = OptionalLong.empty();
         }
@@ -92,9 +107,10 @@ public final class Driver {
         if (progress.migration().state() == Migration.State.RUNNING) {
             return awaitMigration(nowNanos, head, survey, failures);
         }
-        boolean isReachable =
-                !survey.targets().isEmpty() && gate.isReachable(survey.targets().size(), targets.known());
-        if (isReachable && pending.isEmpty()) {
+        boolean isReachable = !survey.targets().isEmpty()
+                && gate.isReachable(survey.targets().size(), targets.known())
+                && (hasFenced || quorum.mayTakeOver());
+        if (isReachable && hasFenced && pending.isEmpty()) {
             Optional<Progress> next = advance(nowNanos, head, survey, targets, failures);
             if (next.isPresent()) {
                 return next;
@@ -220,11 +236,43 @@ public final class Driver {
         return !gate.isReachable(responding, targets.known() - pending.size());
     }
 
-    private List<Failure> failures(long nowNanos, Generation head, Survey survey) {
+    /** Whether a silent deployer may have taken over with the silent targets. An abort would undo its rollout, even a successful one. */
+    private boolean mayHaveSuccessor(Quorum quorum, Survey survey) {
+        return quorum.others().mayTakeOver()
+                && deployers.stream()
+                        .anyMatch(deployer -> survey.reports().keySet().stream().noneMatch(deployer::equalsIgnoreCase));
+    }
+
+    /** The targets that would still obey a former driver. */
+    private static List<String> unaware(Survey survey) {
+        return survey.targets().entrySet().stream()
+                .filter(target -> target.getValue().is(Report.Flag.FORMER_DRIVER))
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    /** The recorded failures, and those that these members report. */
+    static List<Failure> withReported(Generation head, List<String> members, Survey survey) {
+        Map<String, Failure> failures = recorded(head);
+        survey.reports().forEach((member, report) -> {
+            if (members.contains(member)) {
+                fail(failures, new Failure(member, head.progress().waves().count(), report.detail(), report.output()));
+            }
+        });
+        return List.copyOf(failures.values());
+    }
+
+    private static Map<String, Failure> recorded(Generation head) {
         Map<String, Failure> failures = new LinkedHashMap<>();
         head.progress().failures().forEach(failure -> failures.put(failure.member(), failure));
+        return failures;
+    }
+
+    private List<Failure> failures(long nowNanos, Generation head, Survey survey) {
+        Map<String, Failure> failures = recorded(head);
         Set<String> silent = new TreeSet<>(pending);
         silent.addAll(survey.in(Report.State.BEHIND));
+        silent.addAll(unaware(survey));
         switched.stream()
                 .filter(member -> !survey.reports().containsKey(member))
                 .forEach(silent::add);
@@ -258,11 +306,16 @@ public final class Driver {
     }
 
     private void fail(Map<String, Failure> failures, String member, String detail, List<String> output) {
+        fail(failures, new Failure(member, waveNumber, detail, output));
+    }
+
+    private static void fail(Map<String, Failure> failures, Failure failure) {
         if (failures.size() <= FAILURES_MAX) {
-            boolean isExplained = failures.size() < EXPLAINED_MAX;
             failures.putIfAbsent(
-                    member,
-                    new Failure(member, waveNumber, isExplained ? detail : "", isExplained ? output : List.of()));
+                    failure.member(),
+                    failures.size() < EXPLAINED_MAX
+                            ? failure
+                            : new Failure(failure.member(), failure.wave(), "", List.of()));
         }
     }
 
@@ -314,7 +367,10 @@ public final class Driver {
                 .filter(unfinished::containsKey)
                 .toList();
         boolean isStaging = waveNumber == 0 && staged.size() < unfinished.size();
-        if (staged.isEmpty() || isStaging || !survey.in(Report.State.ACTIVATING).isEmpty()) {
+        if (staged.isEmpty()
+                || isStaging
+                || !survey.in(Report.State.ACTIVATING).isEmpty()
+                || unaware(survey).stream().anyMatch(unfinished::containsKey)) {
             return Optional.empty();
         }
         boolean anyChecked = survey.targets().values().stream().anyMatch(report -> report.is(Report.Flag.CHECKED));

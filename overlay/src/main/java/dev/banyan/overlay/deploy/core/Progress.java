@@ -22,8 +22,7 @@ public record Progress(
     /** An abort beats any other progress, and a later epoch fences an earlier one. */
     static final Comparator<Progress> ORDER = Comparator.comparing(
                     (Progress progress) -> progress.phase == Phase.ABORTED)
-            .thenComparingInt(progress -> progress.turn.epoch())
-            .thenComparing(progress -> progress.turn.driver())
+            .thenComparing(Progress::turn, Turn.DRIVERS)
             .thenComparingLong(progress -> progress.turn.step())
             // An earlier release rewrites a progress without the fields that it does not know.
             .thenComparing(progress -> progress.migration.state() != Migration.State.UNSUPPORTED)
@@ -32,11 +31,27 @@ public record Progress(
     /**
      * The author of a progress update.
      *
-     * @param epoch raised by each command of an operator
-     * @param driver the node that executed that command
+     * @param epoch raised by each command of an operator, and by each takeover
+     * @param driver the node that executed that command or took over
      * @param step raised by each update of the driver
      */
-    public record Turn(int epoch, String driver, long step) {}
+    public record Turn(int epoch, String driver, long step) {
+        /** A later driver fences an earlier one. */
+        static final Comparator<Turn> DRIVERS =
+                Comparator.comparingInt(Turn::epoch).thenComparing(Turn::driver);
+
+        /** A command starts the next block of this many epochs, and a takeover only the next epoch, so that it cannot undo a concurrent pause. */
+        private static final int EPOCHS_PER_COMMAND = 64;
+
+        /** Whether the driver has taken over without a command. The commands of 0.2.0 and earlier look the same. */
+        public boolean isTakeover() {
+            return epoch % EPOCHS_PER_COMMAND != 1;
+        }
+
+        private Turn commandedBy(String node) {
+            return new Turn((epoch / EPOCHS_PER_COMMAND + 1) * EPOCHS_PER_COMMAND + 1, node, 0);
+        }
+    }
 
     /** The phases. The names are part of the stored format. */
     public enum Phase {
@@ -88,17 +103,16 @@ public record Progress(
                 migration);
     }
 
-    /** The update by which a node takes over. */
+    /** The update by which a {@link Standby} takes over. It changes only the driver. */
+    Progress succeededBy(String node) {
+        return new Progress(
+                new Turn(turn.epoch() + 1, node, 0), phase, attempt, repairs, waves, targets, failures, migration);
+    }
+
+    /** The update by which a node executes a command, and becomes the driver. */
     Progress takenOver(String node, Phase next, Waves nextWaves, Targets nextTargets) {
         return new Progress(
-                new Turn(turn.epoch() + 1, node, 0),
-                next,
-                attempt,
-                repairs,
-                nextWaves,
-                nextTargets,
-                failures,
-                migration);
+                turn.commandedBy(node), next, attempt, repairs, nextWaves, nextTargets, failures, migration);
     }
 
     /** Starts a new attempt. A finished rollout keeps its failures, which explain its outcome. */

@@ -57,6 +57,10 @@ public record Report(State state, String token, String version, String detail, L
         VERIFYING,
         /** The node is driving the rollout. */
         DRIVES,
+        /** The node knows a later state than the {@link Position} of the survey. */
+        AHEAD,
+        /** The node has not learned of the driver in the {@link Position} of the survey, and would still obey an earlier one. */
+        FORMER_DRIVER,
         /** The node reads format 2 of the records. */
         FORMAT_2,
         /** The member has passed its health gate, and its health check has failed since. The state is {@code FAILED}. */

@@ -65,6 +65,16 @@ public record Survey(
         return reports.keySet().stream().filter(member -> is(member, flag)).toList();
     }
 
+    /** Whether most targets that follow the same generation know a later state of its rollout. The survey must be {@linkplain #relativeTo relative}. */
+    public boolean isOutdated() {
+        SortedMap<String, Report> targets = targets();
+        return 2
+                        * targets.values().stream()
+                                .filter(report -> report.is(Report.Flag.AHEAD) && report.state() != Report.State.BEHIND)
+                                .count()
+                > targets.size();
+    }
+
     /** Whether an assignment applies to a member within a scope. */
     boolean concerns(Assignment assignment, String scope) {
         return assignment.covers(scope)

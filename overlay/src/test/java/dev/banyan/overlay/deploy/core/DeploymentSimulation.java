@@ -34,6 +34,8 @@ final class DeploymentSimulation {
 
         default void switching(Machine member, String version) {}
 
+        default void admitted(SimulatedMember member, Generation head) {}
+
         default void migrating(String generation) {}
 
         default void migrated(String generation) {}
@@ -45,6 +47,10 @@ final class DeploymentSimulation {
     final boolean hasHealthChecks;
     final Set<Follower.Program> programs;
     final List<SimulatedMember> members = new ArrayList<>();
+
+    /** The names of the nodes that take over rollouts. */
+    final Set<String> deployers = new TreeSet<>();
+
     long nowNanos;
     Observer observer = new Observer() {};
 
@@ -67,6 +73,7 @@ final class DeploymentSimulation {
                 ? Set.of(Follower.Program.HOOK, Follower.Program.HEALTH_CHECK)
                 : Set.of(Follower.Program.HOOK);
         IntStream.range(0, size).forEach(index -> join());
+        members.stream().limit(DEPLOYERS).forEach(member -> deployers.add(member.name));
     }
 
     /** A group that has no members yet. */
@@ -162,8 +169,13 @@ final class DeploymentSimulation {
     Survey survey(SimulatedMember node, String environment, String selector, Optional<String> scope) {
         SortedMap<String, Report> reports = new TreeMap<>();
         Map<String, String> sites = new TreeMap<>();
+        Optional<Position> position = node.ledger(environment).head().flatMap(Position::of);
         for (SimulatedMember member : reachedBy(node)) {
-            reports.put(member.name, member.respond(environment, selector, scope));
+            Report report = member.respond(environment, selector, scope);
+            reports.put(
+                    member.name,
+                    position.map(asked -> asked.describe(report, member.ledger(environment)))
+                            .orElse(report));
             sites.put(member.name, member.site);
         }
         List<String> silent = members.stream()
@@ -172,6 +184,12 @@ final class DeploymentSimulation {
                 .map(member -> member.name)
                 .toList();
         return new Survey(reports, silent, sites, (name, other) -> Machine.selects(other, member(name).labels));
+    }
+
+    /** The response of a driver that is running. */
+    Survey surveyDriver(String driver) {
+        Report report = Report.of(Report.State.OTHER, "").with(Report.Flag.DRIVES, true);
+        return new Survey(new TreeMap<>(Map.of(driver, report)), List.of(), Map.of(), (name, selector) -> false);
     }
 
     void supply(SimulatedMember requester, Content content) {
@@ -361,12 +379,14 @@ final class DeploymentSimulation {
                 && generation.progress().turn().step() > 0) {
             String version = generation.intent().desired().version();
             assertThat(version).as("a stable version").matches("(good|late).*").isIn(tested);
-            assertThat(2
+            assertThat(100
                             * (int) generation.progress().targets().missed().values().stream()
                                     .filter(missed -> missed == 0)
                                     .count())
-                    .as("twice the targets that confirmed %s after %s", version, before)
-                    .isGreaterThanOrEqualTo(generation.progress().targets().known());
+                    .as("100 times the targets that confirmed %s after %s", version, before)
+                    .isGreaterThanOrEqualTo(
+                            generation.intent().strategy().gate().minReachable()
+                                    * generation.progress().targets().known());
         }
         reachedBy(author).forEach(member -> after(1000, () -> pull(member)));
     }
@@ -383,6 +403,9 @@ final class DeploymentSimulation {
 
     void activating(SimulatedMember member, Generation head) {
         Strategy strategy = head.intent().strategy();
+        if (!member.inWave.isEmpty()) {
+            observer.admitted(member, head);
+        }
         if (member.inWave.isEmpty() || strategy.batch() == 0 || resumed.contains(head.id())) {
             return;
         }

@@ -26,6 +26,7 @@ final class Fleet {
         world = new DeploymentSimulation(random, programs);
         deployers = List.of(world.join(), world.join());
         deployers.forEach(deployer -> deployer.matches = false);
+        deployers.forEach(deployer -> world.deployers.add(deployer.name));
         console = deployers.get(0);
     }
 

@@ -29,9 +29,10 @@ class RollbackSimulationTest extends FleetScenario {
         start("good2", LIVE, Fleet.batches(1));
         await(() -> need(first, "good2") == SupplyPlan.Need.RECEIVING);
         start("good3", LIVE, Fleet.batches(1));
-        await(() -> need(first, "good2") == SupplyPlan.Need.NONE);
+        fleet.world.pull(first, fleet.deployers);
+        assertThat(need(first, "good2")).isEqualTo(SupplyPlan.Need.NONE);
         start("good2", LIVE, Fleet.batches(1));
-        await(() -> need(first, "good2") != SupplyPlan.Need.NONE);
+        fleet.world.pull(first, fleet.deployers);
 
         assertThat(need(first, "good2")).isEqualTo(SupplyPlan.Need.RECEIVING);
         await(Progress.Phase.COMPLETE);

@@ -42,12 +42,16 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     boolean isRoot;
     boolean sending;
 
+    /** Whether the node's drivers and standbys are suspended, as in a paused process. */
+    boolean frozen;
+
     /** The token under which a wave has this member activating; empty otherwise. */
     String inWave = "";
 
     private final DeploymentSimulation world;
     private int life;
     private final Map<String, Driver> drivers = new TreeMap<>();
+    private final Map<String, Standby> standbys = new TreeMap<>();
     private SortedMap<String, Ledger> ledgers = new TreeMap<>();
 
     /** Raised when a hook ends, so that it has only one result. */
@@ -84,6 +88,8 @@ final class SimulatedMember extends Machine implements Follower.Actions {
         disturbedNanos = world.nowNanos;
         busyNanos = world.nowNanos;
         drivers.clear();
+        standbys.clear();
+        frozen = false;
         hooks++;
         life++;
         sending = false;
@@ -135,6 +141,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
                         .flatMap(record -> record.getValue().head().stream())
                         .toList());
         reconcile();
+        ledgers.keySet().forEach(this::standBy);
     }
 
     private String environmentOf(String key) {
@@ -156,9 +163,10 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     }
 
     Report respond(String environment, String selector, Optional<String> scope) {
-        return matches
+        Report report = matches
                 ? follower.standing(now()).respond(environment, selector, scope)
                 : Report.of(Report.State.OTHER, "");
+        return drives(environment) ? report.with(Report.Flag.DRIVES, true) : report;
     }
 
     private void write(String environment, Generation generation) {
@@ -168,31 +176,98 @@ final class SimulatedMember extends Machine implements Follower.Actions {
     }
 
     void command(String environment, Generation generation) {
+        drive(environment, generation);
         write(environment, generation);
-        Driver driver = new Driver();
-        drivers.put(environment, driver);
-        drive(environment, driver, generation);
     }
 
     boolean drives(String environment) {
         return drivers.containsKey(environment);
     }
 
+    private void drive(String environment, Generation started) {
+        if (started.phase().isWatched()) {
+            Driver driver = new Driver(world.deployers);
+            drivers.put(environment, driver);
+            standbys.remove(environment);
+            drive(environment, driver, started);
+        }
+    }
+
     private void drive(String environment, Driver driver, Generation started) {
-        later(2500, () -> {
+        poll(environment, survey -> {
+            Generation head = ledger(environment).head().orElseThrow();
+            if (driver.equals(drivers.get(environment)) && head.isDrivenAs(started)) {
+                survey.flatMap(fresh -> driver.step(now(), head, fresh))
+                        .ifPresent(next -> write(environment, head.with(next)));
+                drive(environment, driver, started);
+            } else {
+                drivers.remove(environment, driver);
+                standBy(environment);
+            }
+        });
+    }
+
+    private Optional<Generation> unfinished(String environment) {
+        return ledger(environment).live().filter(head -> head.phase().isWatched());
+    }
+
+    private void standBy(String environment) {
+        if (world.deployers.contains(name)
+                && unfinished(environment).isPresent()
+                && !drives(environment)
+                && !standbys.containsKey(environment)) {
+            standbys.put(environment, new Standby(name, world.deployers, false));
+            standBy(environment, standbys.get(environment));
+        }
+    }
+
+    private void standBy(String environment, Standby standby) {
+        Optional<Position> asked = unfinished(environment).flatMap(Position::of);
+        if (asked.isEmpty() || !standby.equals(standbys.get(environment))) {
+            standbys.remove(environment, standby);
+            return;
+        }
+        String driver = asked.get().turn().driver();
+        if (world.member(driver).side == side && world.member(driver).drives(environment)) {
+            // Stands for the survey of the driver alone.
+            standby.step(now(), unfinished(environment).orElseThrow(), world.surveyDriver(driver));
+            whenRunning(6000, () -> standBy(environment, standby));
+            return;
+        }
+        poll(environment, survey -> {
+            unfinished(environment)
+                    .filter(head -> standby.equals(standbys.get(environment))
+                            && Position.of(head).equals(asked))
+                    .ifPresent(head -> survey.flatMap(fresh -> standby.step(now(), head, fresh))
+                            .ifPresent(next -> {
+                                drive(environment, next);
+                                if (!next.equals(head)) {
+                                    write(environment, next);
+                                }
+                            }));
+            standBy(environment, standby);
+        });
+    }
+
+    /** Surveys the members after a pause. The result is empty if a freeze has outdated it. */
+    private void poll(String environment, Consumer<Optional<Survey>> step) {
+        whenRunning(2500, () -> {
+            long askedNanos = world.nowNanos;
             Survey survey = world.survey(this, environment);
-            later(
+            whenRunning(
                     200,
-                    () -> ledger(environment)
-                            .head()
-                            .filter(head -> driver.equals(drivers.get(environment)) && head.isDrivenAs(started))
-                            .ifPresentOrElse(
-                                    head -> {
-                                        driver.step(now(), head, survey)
-                                                .ifPresent(next -> write(environment, head.with(next)));
-                                        drive(environment, driver, started);
-                                    },
-                                    () -> drivers.remove(environment, driver)));
+                    () -> step.accept(Optional.of(survey)
+                            .filter(any -> world.nowNanos - askedNanos < Standby.TAKEOVER.toNanos())));
+        });
+    }
+
+    private void whenRunning(int millisMax, Runnable input) {
+        later(millisMax, () -> {
+            if (frozen) {
+                whenRunning(500, input);
+            } else {
+                input.run();
+            }
         });
     }
 

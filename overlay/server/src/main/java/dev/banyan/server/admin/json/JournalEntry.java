@@ -9,8 +9,8 @@ import org.jspecify.annotations.Nullable;
  * kinds.
  *
  * @param at ISO 8601 in UTC
- * @param from the previous parent, or the neighbour that demoted this node
- * @param to the new parent (equal to {@code from} if it has recovered), the child, the root or the slow neighbour
+ * @param from the previous parent, the neighbour that demoted this node, or the former driver of a rollout
+ * @param to the new parent (equal to {@code from} if it has recovered), the child, the root, the slow neighbour or the new driver
  * @param cause a code such as PARENT_LOST
  * @param detail the reason as text; may be empty
  * @param rttMillis round-trip time to the new parent

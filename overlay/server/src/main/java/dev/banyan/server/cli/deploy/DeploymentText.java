@@ -173,6 +173,9 @@ final class DeploymentText {
                 generation.number() + ": " + generation.action()
                         + (generation.action().equals("rollback") ? " to " : " of ") + version(generation.version())
                         + " by " + generation.author() + " at " + generation.created()));
+        if (!report.driver().equals(generation.author())) {
+            rows.add(List.of("driver", report.driver() + ", which has taken over from " + generation.author()));
+        }
         rows.add(List.of("message", generation.message()));
         SavingsText.of(report.savings()).ifPresent(text -> rows.add(List.of("transfer", text)));
         rows.add(List.of("where", generation.selector()));

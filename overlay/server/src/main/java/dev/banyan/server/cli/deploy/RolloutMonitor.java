@@ -42,6 +42,7 @@ public final class RolloutMonitor {
     private final boolean json;
     private final Set<String> failed = new HashSet<>();
     private String omitted = "";
+    private String driver = "";
     private String stage = "";
     private String tally = "";
     private long tallyNanos;
@@ -88,6 +89,7 @@ public final class RolloutMonitor {
                 + (started.targets() == 0 ? "" : " on " + Format.count(started.targets(), "member", "members"))
                 + " (generation " + generation.number() + ")");
         wave = Math.max(0, started.wave() - 1);
+        driver = started.driver();
         showsProgress = true;
         boolean detaches = limit.filter(Duration::isZero).isPresent();
         DeploymentReport report = detaches ? started : await(client, started, limit);
@@ -143,8 +145,9 @@ public final class RolloutMonitor {
             } catch (CommandFailedException e) {
                 if (errors == ERRORS_MAX) {
                     throw new CommandFailedException(
-                            e.getMessage() + "; if the node has stopped, continue with 'banyan deployments resume "
-                                    + DeploymentText.arguments(report) + "' on any deployer",
+                            e.getMessage()
+                                    + "; the result is unknown, because the rollout continues when the node restarts or another deployer takes over; 'banyan deployments "
+                                    + DeploymentText.arguments(report) + "' on any deployer shows it",
                             e);
                 }
             }
@@ -154,6 +157,10 @@ public final class RolloutMonitor {
     private void show(DeploymentReport report) {
         if (!showsProgress) {
             return;
+        }
+        if (!report.driver().equals(driver)) {
+            progress("  " + report.driver() + " has taken over from " + driver);
+            driver = report.driver();
         }
         int first = report.wave() - report.waveSizes().size();
         for (wave = Math.max(wave, first); wave < report.wave(); wave++) {
@@ -186,6 +193,9 @@ public final class RolloutMonitor {
         }
         if (report.reason().contains("known targets")) {
             return "; waiting for them, or for " + command("deployments resume --ignore-offline", report);
+        }
+        if (report.generation().state().equals("PAUSED") && report.reason().startsWith("its driver")) {
+            return "; waiting for a deployer to take over, or for " + command("deployments resume", report);
         }
         return List.of("PAUSED", "AWAITING_PROMOTION")
                         .contains(report.generation().state())

@@ -72,6 +72,10 @@ final class EventText {
             case "CONTROL_LOST" -> "evicted from the cluster";
             case "CONTROL_RESTORED" -> "rejoined the cluster";
             case "GROUP_REBUILT" -> "group restarted";
+            case "ROLLOUT_TAKEN_OVER" ->
+                Objects.equals(entry.from(), entry.to())
+                        ? nameOf(entry.to()) + " resumed its rollout"
+                        : nameOf(entry.to()) + " took over a rollout from " + nameOf(entry.from());
             default ->
                 entry.kind()
                         + (entry.from() == null ? "" : " from " + entry.from())

@@ -17,6 +17,7 @@ const KINDS = {
     CONTROL_LOST: () => "evicted from the cluster",
     CONTROL_RESTORED: () => "rejoined the cluster",
     GROUP_REBUILT: () => "group restarted",
+    ROLLOUT_TAKEN_OVER: (e) => (e.from === e.to ? `${e.to} resumed its rollout` : `${e.to} took over a rollout from ${e.from}`),
     PARENT_CHANGED: (e) => {
         if (e.from && e.from === e.to) return `parent ${e.to} recovered`;
         if (!e.to) return e.from ? `parent ${e.from} → none, this node is the root` : "root of the tree";

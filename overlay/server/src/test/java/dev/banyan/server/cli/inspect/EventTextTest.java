@@ -49,6 +49,8 @@ class EventTextTest {
                 "MISSED,-,-,-,12 events,gap in the event log (12 events)",
                 "CONTROL_LOST,-,-,-,'',evicted from the cluster",
                 "CONTROL_RESTORED,-,-,-,'',rejoined the cluster",
+                "ROLLOUT_TAKEN_OVER,ci,n1,-,generation 2 of shop,n1 took over a rollout from ci (generation 2 of shop)",
+                "ROLLOUT_TAKEN_OVER,ci,ci,-,generation 2 of shop,ci resumed its rollout (generation 2 of shop)",
                 "GROUP_REBUILT,-,-,-,an error,group restarted (an error)",
                 "TELEPORTED,node-1,node-2,-,'',TELEPORTED from node-1 to node-2"
             })

@@ -1,0 +1,14 @@
+package dev.banyan.overlay;
+
+import java.time.Instant;
+
+/**
+ * A deployer has continued a rollout whose driver had stopped; see {@link Group#takeovers}.
+ *
+ * @param at by this node's clock
+ * @param deployment the name, as in {@link DeploymentStatus#name}
+ * @param generation the number of the generation
+ * @param from the former driver
+ * @param to the new driver; equal to {@code from} if that node has resumed its own rollout
+ */
+public record RolloutTakeover(Instant at, String deployment, long generation, String from, String to) {}

@@ -1,0 +1,38 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.util.Optional;
+
+/**
+ * The state of an unfinished rollout as the sender of a survey knows it. Each member compares it with its own ledger, so that a node notices that
+ * its records are stale before it acts on them.
+ *
+ * @param number of the generation
+ * @param id of the generation
+ */
+public record Position(long number, String id, Progress.Turn turn) {
+    /** Returns empty if the generation needs no driver. */
+    public static Optional<Position> of(Generation head) {
+        return head.phase().isWatched()
+                ? Optional.of(new Position(
+                        head.intent().number(), head.id(), head.progress().turn()))
+                : Optional.empty();
+    }
+
+    /** Adds the result of the comparison with a member's ledger to its report. */
+    public Report describe(Report report, Ledger ledger) {
+        Generation head = ledger.head().orElse(null);
+        if (head == null) {
+            return report;
+        }
+        if (!head.id().equals(id)) {
+            return report.with(
+                    Report.Flag.AHEAD,
+                    head.intent().number() > number || ledger.find(id).isPresent());
+        }
+        Progress.Turn own = head.progress().turn();
+        int order = Progress.Turn.DRIVERS.compare(own, turn);
+        boolean isAhead =
+                head.phase() == Progress.Phase.ABORTED || order > 0 || (order == 0 && own.step() > turn.step());
+        return report.with(isAhead ? Report.Flag.AHEAD : Report.Flag.FORMER_DRIVER, isAhead || order < 0);
+    }
+}
