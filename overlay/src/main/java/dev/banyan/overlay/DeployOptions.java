@@ -1,12 +1,17 @@
 package dev.banyan.overlay;
 
 import dev.banyan.tree.config.Durations;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -17,6 +22,15 @@ import java.util.stream.Stream;
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
  */
 public final class DeployOptions {
+    /** The maximum size of the commands of all hooks together, in bytes of UTF-8. */
+    public static final int HOOK_BYTES_MAX = 2000;
+
+    /** The maximum number of images of a version. */
+    public static final int IMAGES_MAX = 16;
+
+    private static final Pattern IMAGE =
+            Pattern.compile("[a-z0-9][a-z0-9._/-]{0,254}(:\\w[\\w.-]{0,127}|@sha256:[0-9a-f]{64})");
+
     private static final int MEMBERS_MAX = 1024;
     private static final int FAILURES_MAX = 200;
     private static final int SHARED_MAX = 32;
@@ -71,6 +85,8 @@ public final class DeployOptions {
     private Duration bake = Duration.ZERO;
     private String message = "";
     private DirectoryOptions directory = DirectoryOptions.defaults();
+    private Optional<Map<DeployHook, List<String>>> hooks = Optional.empty();
+    private Optional<List<String>> images = Optional.empty();
 
     private DeployOptions() {}
 
@@ -94,6 +110,8 @@ public final class DeployOptions {
         bake = other.bake;
         message = other.message;
         directory = other.directory;
+        hooks = other.hooks;
+        images = other.images;
     }
 
     /** Returns the default options. */
@@ -364,6 +382,63 @@ public final class DeployOptions {
     public DeployOptions withDirectory(DirectoryOptions options) {
         DeployOptions copy = new DeployOptions(this);
         copy.directory = options;
+        return copy;
+    }
+
+    /** Returns the hooks of the version; empty, the default, to keep those of the running version or, in a promotion, of the promoted one. */
+    public Optional<Map<DeployHook, List<String>>> hooks() {
+        return hooks;
+    }
+
+    /**
+     * Returns a copy whose version has exactly these hooks; an empty map removes them. Each is a program with its arguments, which runs without a shell in
+     * the directory of the version. Members run them if {@code banyan.deploy.application-hooks} matches the name of the deployment.
+     */
+    public DeployOptions withHooks(Map<DeployHook, List<String>> commands) {
+        Map<DeployHook, List<String>> all = new EnumMap<>(DeployHook.class);
+        commands.forEach((hook, command) -> {
+            if (command.isEmpty()
+                    || command.get(0).isBlank()
+                    || command.stream().anyMatch(word -> word.contains("\0"))) {
+                throw new IllegalArgumentException(
+                        "the hook " + hook.key() + " must begin with a program, and contain no NUL character");
+            }
+            all.put(hook, List.copyOf(command));
+        });
+        int bytes = all.values().stream()
+                .flatMap(List::stream)
+                .mapToInt(word -> word.getBytes(StandardCharsets.UTF_8).length + 1)
+                .sum();
+        if (bytes > HOOK_BYTES_MAX) {
+            throw new IllegalArgumentException("the hooks have " + bytes + " bytes, and the limit is " + HOOK_BYTES_MAX
+                    + "; move the commands into scripts in the deployed directory");
+        }
+        DeployOptions copy = new DeployOptions(this);
+        copy.hooks = Optional.of(Collections.unmodifiableMap(all));
+        return copy;
+    }
+
+    /** Returns the images that the version needs; empty, the default, to keep those of the running version or, in a promotion, of the promoted one. */
+    public Optional<List<String>> images() {
+        return images;
+    }
+
+    /**
+     * Returns a copy whose version needs exactly these pushed images; an empty list removes them. Each is {@code REPOSITORY:TAG} or
+     * {@code REPOSITORY@sha256:HEX}. The deployment resolves tags to digests, and members activate the version only when they have the images.
+     */
+    public DeployOptions withImages(List<String> names) {
+        List<String> distinct = names.stream().distinct().toList();
+        within("the number of images", 0, IMAGES_MAX, distinct.size());
+        for (String name : distinct) {
+            if (!IMAGE.matcher(name).matches()) {
+                throw new IllegalArgumentException(
+                        "an image must be REPOSITORY:TAG or REPOSITORY@sha256:HEX, such as team/shop:1.2, was '" + name
+                                + "'");
+            }
+        }
+        DeployOptions copy = new DeployOptions(this);
+        copy.images = Optional.of(distinct);
         return copy;
     }
 

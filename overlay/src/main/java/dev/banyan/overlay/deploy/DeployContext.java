@@ -1,10 +1,12 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.release.receive.ReceiveStorage;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -43,6 +45,18 @@ record DeployContext(
 
     ImageRecords.View images() {
         return records.images().view(host.group());
+    }
+
+    /** The images that running and retained versions need, each with one of the deployments that need it. */
+    Map<Application.Image, DeploymentKey> neededImages() {
+        Map<Application.Image, DeploymentKey> needed = new HashMap<>();
+        for (DeploymentKey key : records.trustedKeys(host.group())) {
+            trusted(key)
+                    .retained()
+                    .forEach(
+                            version -> version.application().images().forEach(image -> needed.putIfAbsent(image, key)));
+        }
+        return needed;
     }
 
     /** By environment. */

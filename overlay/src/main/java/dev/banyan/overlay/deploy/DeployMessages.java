@@ -1,7 +1,6 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.TopicCodec;
-import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.UntrustedText;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Permits;
@@ -73,6 +72,11 @@ final class DeployMessages {
     record Want(Purpose purpose, String name, Content content, String generation) {
         /** Takes the place of the generation on the wire, where an empty one denotes a lookup. */
         private static final String IMAGE = "image";
+
+        /** Earlier releases take part in the supply, and know only the files. */
+        Want {
+            content = content.files();
+        }
 
         static Want ofDeployment(String name, Content content, String generation) {
             return new Want(Purpose.DEPLOYMENT, name, content, generation);
@@ -215,7 +219,7 @@ final class DeployMessages {
         String token = shortText(in);
         String version = shortText(in);
         String detail = shortText(in);
-        List<String> output = HookRun.ended(0, in.texts(LIST_MAX)).output();
+        List<String> output = FailureOutput.received(in.texts(LIST_MAX));
         List<String> flags = in.texts(LIST_MAX);
         return new Report(
                 state,

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
  * @param commands the programs that are set, with their arguments
  * @param checkInterval the pause between health checks outside a rollout
  * @param checkThreshold the consecutive failed checks that make the member unhealthy
+ * @param applicationHooks the names whose versions may bring their own hooks; {@code *} stands for any characters
  * @param strict whether commands on this node inherit omitted options
  */
 public record DeploySettings(
@@ -26,7 +28,11 @@ public record DeploySettings(
         Map<Follower.Program, List<String>> commands,
         Duration checkInterval,
         int checkThreshold,
+        List<String> applicationHooks,
         boolean strict) {
+    /** The full key, for messages. */
+    static final String APPLICATION_HOOKS = "banyan.deploy.application-hooks";
+
     /** Reads the section {@code banyan}. */
     public static DeploySettings from(Section banyan) {
         Section deploy = banyan.section("deploy");
@@ -42,12 +48,22 @@ public record DeploySettings(
                 .filter(program -> !HookSettings.command(receive, key(program)).isEmpty())
                 .collect(Collectors.toUnmodifiableMap(
                         program -> program, program -> HookSettings.command(receive, key(program))));
+        List<String> patterns = deploy.texts("application-hooks", List.of());
+        for (String pattern : patterns) {
+            if (pattern.isBlank() || pattern.contains("/")) {
+                throw deploy.bad(
+                        "application-hooks",
+                        "must list names of deployments, such as [\"shop\", \"team-*\"], but contains '" + pattern
+                                + "'");
+            }
+        }
         return new DeploySettings(
                 from.stream().map(CertificateNames::normalized).toList(),
                 commands,
                 receive.durationBetween(
                         Duration.ofSeconds(1), Duration.ofHours(24), "health-interval", Duration.ofSeconds(10)),
                 receive.intBetween(1, 100, "health-threshold", 3),
+                patterns,
                 deploy.flag("strict", false));
     }
 
@@ -60,13 +76,17 @@ public record DeploySettings(
         return commands.containsKey(Follower.Program.HOOK);
     }
 
-    Follower.Programs programs() {
-        return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold);
+    /** The programs for one deployed name. */
+    Follower.Programs programs(String name) {
+        boolean isListed = applicationHooks.stream()
+                .anyMatch(pattern -> name.matches(
+                        Stream.of(pattern.split("\\*+", -1)).map(Pattern::quote).collect(Collectors.joining(".*"))));
+        return new Follower.Programs(commands.keySet(), checkInterval, checkThreshold, isListed);
     }
 
     /** Whether a deployment can start a program on this member. */
     public boolean runsPrograms() {
-        return !from.isEmpty() && !commands.isEmpty();
+        return !from.isEmpty() && !(commands.isEmpty() && applicationHooks.isEmpty());
     }
 
     boolean follows(String node) {

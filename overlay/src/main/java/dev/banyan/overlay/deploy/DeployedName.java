@@ -21,6 +21,7 @@ import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.scan.SentDirectory;
+import dev.banyan.overlay.release.store.HiddenFiles;
 import dev.banyan.overlay.release.store.Integrity;
 import dev.banyan.overlay.release.store.JsonFile;
 import dev.banyan.overlay.release.store.Pruning;
@@ -244,6 +245,26 @@ final class DeployedName {
             LOG.debug("cannot compare {} with its manifest", replaced.directory(), e);
             return "";
         }
+    }
+
+    /** Tells the operator which changed files of the current version its shared paths hide; empty if none. */
+    String hiddenNote(Optional<StoredVersion> replaced) {
+        try {
+            Optional<StoredVersion> current = versions.current();
+            return (current.isEmpty() ? Optional.<String>empty() : HiddenFiles.describe(current.get(), replaced))
+                    .map(names ->
+                            "this version's changes to " + names + " have no effect, because " + path().getFileName()
+                                    + ".shared takes precedence; update the files there, or use --unshare")
+                    .orElse("");
+        } catch (IOException e) {
+            LOG.warn("cannot compare the shared paths of {} with its files: {}", path(), e.toString());
+            return "";
+        }
+    }
+
+    /** The directory with the files of a stored version. */
+    Path directoryOf(Content content) throws IOException {
+        return stored(content).files();
     }
 
     /** Makes a stored version usable without making it current, and returns its directory or file. */

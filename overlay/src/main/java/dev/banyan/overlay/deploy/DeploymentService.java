@@ -59,15 +59,15 @@ public final class DeploymentService {
         this.savings = new SavingsSurvey(host, wiring.queries());
         RootRequests root = new RootRequests(host, wiring.queries(), supply::wanted);
         this.bases = new PatchBases(context, root, supply, wiring.makesPatches());
-        this.followers = new Followers(context, root);
+        this.imageThread = new DeployThread(host.self().name() + "-image");
+        DeployContext imageContext = context.on(imageThread);
+        this.images = new ImageFollowers(imageContext, root);
+        this.followers = new Followers(context, root, new NeededImages(context, images));
         MemberSurveys surveys = new MemberSurveys(context, wiring.queries(), this::report);
         this.rollouts = new Rollouts(context, surveys);
         this.queries = new StatusQueries(context, surveys);
         this.commands = new OperatorCommands(context, surveys, rollouts, supply, bases);
 
-        this.imageThread = new DeployThread(host.self().name() + "-image");
-        DeployContext imageContext = context.on(imageThread);
-        this.images = new ImageFollowers(imageContext, root);
         this.imageCommands = new ImageCommands(
                 imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state), savings, bases);
         wiring.transfers()
@@ -87,7 +87,8 @@ public final class DeploymentService {
                 .map(position -> position.describe(report, context.trusted(probe.key())))
                 .orElse(report)
                 .with(Report.Flag.DRIVES, rollouts.drives(probe.key()))
-                .with(Report.Flag.FORMAT_2, true);
+                .with(Report.Flag.FORMAT_2, true)
+                .with(Report.Flag.APPLICATIONS, true);
     }
 
     /** Starts to follow deployments and, on a deployer, to continue the rollouts that have no driver. */
@@ -135,10 +136,10 @@ public final class DeploymentService {
     /**
      * Starts to keep pushed images, which only a standalone node does. Call it once.
      *
-     * @param hasMirror whether this member can serve them; otherwise it keeps only those that it pushes
+     * @param mirrorPort where this member serves them; with 0, it keeps only those that it pushes
      */
-    public ImageCommands startImages(boolean hasMirror) {
-        images.start(hasMirror);
+    public ImageCommands startImages(int mirrorPort) {
+        images.start(mirrorPort);
         return imageCommands;
     }
 

@@ -13,6 +13,7 @@ import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.deploy.core.CommandRefusedException;
 import dev.banyan.overlay.deploy.core.Commands;
+import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Ledger;
@@ -81,7 +82,16 @@ record DeploymentsView(
 
     @Override
     public CompletionStage<Savings> savings(DeploymentStatus status) {
-        return result(() -> saved.ask(status).toCompletableFuture());
+        return result(() -> {
+            String files = context.records().displayed(context.host().group(), status.plainName()).values().stream()
+                    .flatMap(ledger -> ledger.find(status.generation().id()).stream())
+                    .map(generation -> generation.intent().desired())
+                    .filter(Content::hasApplication)
+                    .map(Content::digest)
+                    .findFirst()
+                    .orElse(status.generation().version());
+            return saved.ask(status, files).toCompletableFuture();
+        });
     }
 
     @Override

@@ -19,6 +19,7 @@ import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
@@ -27,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,11 +37,15 @@ import org.slf4j.LoggerFactory;
 final class FollowerRunner implements Follower.Actions {
     private static final Logger LOG = LoggerFactory.getLogger(FollowerRunner.class);
 
+    /** The pause between inspections of a version whose images are arriving. */
+    private static final Duration IMAGE_POLL = Duration.ofMillis(500);
+
     /** The state that other threads read. */
     private record Published(Standing standing, Map<Content, SupplyPlan.Demand> demands, List<Content> lacking) {}
 
     private final DeployContext context;
     private final RootRequests root;
+    private final NeededImages images;
     private final String name;
     private final DeployedName versions;
     private final Follower follower;
@@ -56,16 +62,19 @@ final class FollowerRunner implements Follower.Actions {
     /** Whether the last write of {@link #stored} has failed. */
     private boolean unwritten;
 
+    private boolean awaitsImages;
     private List<Content> deployed = List.of();
 
     private long wakeNanos = TreeProtocol.NEVER;
     private volatile Published published;
 
-    FollowerRunner(DeployContext context, RootRequests root, String name, DeployedName versions, Environments followed)
+    FollowerRunner(
+            DeployContext context, RootRequests root, NeededImages images, DeployedName versions, Environments followed)
             throws IOException {
         this.context = context;
         this.root = root;
-        this.name = name;
+        this.images = images;
+        this.name = String.valueOf(versions.path().getFileName());
         this.versions = versions;
         String group = context.host().group();
         Optional<DeploymentFile> file = versions.state();
@@ -75,9 +84,9 @@ final class FollowerRunner implements Follower.Actions {
         this.stored = file.filter(own -> own.group().equals(group))
                 .orElseGet(() -> DeploymentFile.of(group, List.of(), Follower.Stored.NONE));
         Follower.Stored state = file.isPresent() ? stored.state() : versions.inferredState(context.self(), followed);
-        this.follower = new Follower(now(), context.self(), context.settings().programs(), state, this);
-        this.programs =
-                new MemberPrograms(context, versions, () -> follower.stored().environment());
+        this.follower = new Follower(now(), context.self(), context.settings().programs(name), state, this);
+        this.programs = new MemberPrograms(
+                context, versions, images, () -> follower.stored().environment());
         this.published = new Published(follower.standing(now()), Map.of(), List.of());
     }
 
@@ -200,7 +209,10 @@ final class FollowerRunner implements Follower.Actions {
         long nextNanos = follower.reconcile(nowNanos);
         store();
         Map<Content, SupplyPlan.Demand> demands = new HashMap<>();
-        follower.pinned().forEach(content -> demands.put(content, follower.demand(nowNanos, content.version())));
+        follower.pinned()
+                .forEach(content -> demands.put(
+                        content.files(),
+                        follower.demand(nowNanos, content.files().version())));
         Standing standing = follower.standing(nowNanos);
         logHealth(published.standing().report(), standing.report());
         published = new Published(standing, demands, follower.lacking());
@@ -261,17 +273,38 @@ final class FollowerRunner implements Follower.Actions {
                     write();
                 }
                 follower.inspected(number, result);
+                if (result.presence() == Inspection.Presence.AWAITS_IMAGE) {
+                    inspectLater();
+                }
             });
         };
         // After this step has pinned the version, so that pruning cannot delete one that the inspection has found.
         context.thread().execute(() -> Callbacks.POOL.execute(inspection));
     }
 
+    private void inspectLater() {
+        if (!awaitsImages) {
+            awaitsImages = true;
+            context.thread().later(IMAGE_POLL.toNanos(), () -> {
+                awaitsImages = false;
+                refresh();
+            });
+        }
+    }
+
     private Inspection inspection(Content content, boolean verify) {
         try {
-            return conflict.isPresent()
-                    ? blocked(conflict.get())
-                    : versions.inspect(content, verify, context.settings().hasHook());
+            Optional<String> obstacle = conflict.or(() -> programs.refusal(content));
+            if (obstacle.isPresent()) {
+                return blocked(obstacle.get());
+            }
+            Inspection files =
+                    versions.inspect(content, verify, context.settings().hasHook());
+            // A copy that is to be downloaded must not wait for the images.
+            if (files.presence() == Inspection.Presence.MISSING) {
+                return files;
+            }
+            return images.inspect(content.application(), files, verify);
         } catch (IOException e) {
             return blocked(String.valueOf(
                     StoreException.of("inspect", versions.path(), e).getMessage()));
@@ -347,7 +380,19 @@ final class FollowerRunner implements Follower.Actions {
 
     @Override
     public void check(long number, Installed installed, Intent intent) {
-        programs.check(installed, intent, result -> input(() -> follower.checked(now(), number, result)));
+        Consumer<Follower.Result> report = result -> input(() -> follower.checked(now(), number, result));
+        programs.check(
+                installed,
+                intent,
+                result -> input(() -> {
+                    long nowNanos = now();
+                    // Checks often fail while a service starts, and only the last failure is reported.
+                    if (!result.failure().isEmpty() && follower.isCheckDecisive(nowNanos)) {
+                        programs.explain(installed, intent, result, report);
+                    } else {
+                        follower.checked(nowNanos, number, result);
+                    }
+                }));
     }
 
     @Override

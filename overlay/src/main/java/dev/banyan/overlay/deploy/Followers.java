@@ -39,6 +39,7 @@ final class Followers {
 
     private final DeployContext context;
     private final RootRequests root;
+    private final NeededImages images;
     private final Map<String, FollowerRunner> runners = new ConcurrentHashMap<>();
     private final Set<String> changed = ConcurrentHashMap.newKeySet();
     private final Consumer<String> listener = this::changed;
@@ -51,7 +52,8 @@ final class Followers {
     /** Confined to the thread. */
     private final WarningBackoff warnings = new WarningBackoff();
 
-    Followers(DeployContext context, RootRequests root) {
+    Followers(DeployContext context, RootRequests root, NeededImages images) {
+        this.images = images;
         this.context = context;
         this.root = root;
         context.storage().directories().reservations().add(reserved);
@@ -107,7 +109,7 @@ final class Followers {
                 if (runner != null) {
                     runner.update(Environments.NONE);
                 }
-                runner = new FollowerRunner(context, root, name, versions, followed(name));
+                runner = new FollowerRunner(context, root, images, versions, followed(name));
             }
             runner.update(followed(name));
             if (runner.isFinished()) {
@@ -157,7 +159,7 @@ final class Followers {
                         new Environments(new TreeMap<>(), this::matches),
                         "",
                         false,
-                        context.settings().programs().describe(Report.of(Report.State.BEHIND, "")));
+                        context.settings().programs(name).describe(Report.of(Report.State.BEHIND, "")));
     }
 
     private boolean follows(Path directory, String name) {

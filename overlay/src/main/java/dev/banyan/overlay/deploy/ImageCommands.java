@@ -3,6 +3,7 @@ package dev.banyan.overlay.deploy;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
+import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
@@ -155,7 +156,8 @@ public final class ImageCommands {
                         options.pin() || catalog.isPinned(source.repository(), source.tag(), selector),
                         options.keep().orElseGet(() -> catalog.keep(source.repository(), selector))))
                 .toList();
-        List<PushedImage> expired = catalog.expiredBy(added);
+        List<PushedImage> expired =
+                catalog.expiredBy(added, context.neededImages().keySet());
         List<PushedImage> repeated = catalog.repeatedBy(added);
         context.records()
                 .writeImages(
@@ -188,6 +190,7 @@ public final class ImageCommands {
         return upToDate("")
                 .thenCompose(replies -> requireAuthorised(catalog().named(repository, reference), replies))
                 .thenCompose(images -> context.thread().call(Duration.ZERO, () -> {
+                    requireUnneeded(images);
                     context.records()
                             .writeImages(
                                     context.host().group(),
@@ -197,6 +200,22 @@ public final class ImageCommands {
                     return images;
                 }))
                 .thenCompose(images -> removalConfirmed().thenApply(confirmed -> images));
+    }
+
+    /** A tag may go if the image remains under another one for the same members. */
+    private void requireUnneeded(List<PushedImage> images) {
+        Map<Application.Image, DeploymentKey> needed = context.neededImages();
+        for (PushedImage image : images) {
+            Application.Image digest = Application.Image.of(image);
+            boolean remains = catalog().pushesOf(digest).stream()
+                    .anyMatch(other -> !images.contains(other)
+                            && (other.selector().isEmpty() || other.selector().equals(image.selector())));
+            if (needed.containsKey(digest) && !remains) {
+                throw new OverlayException("nothing was removed, because a running or retained version of "
+                        + needed.get(digest) + " needs " + image.name() + " (" + image.digest()
+                        + "); deploy further versions, or remove that deployment");
+            }
+        }
     }
 
     private CompletableFuture<Void> removalConfirmed() {

@@ -39,7 +39,9 @@ final class ImageFollowers {
     private final Runnable listener = this::changed;
     private final Reservations.Source reserved = (directory, name) -> StoredImages.isName(name);
     private volatile boolean isStarted;
-    private volatile boolean hasMirror;
+
+    /** 0 if the member has no mirror. */
+    private volatile int mirrorPort;
 
     /** While a record is missing, a tag could return to an earlier image. */
     private volatile boolean hasRecords;
@@ -52,8 +54,12 @@ final class ImageFollowers {
         this.root = root;
     }
 
-    void start(boolean withMirror) {
-        hasMirror = withMirror;
+    int mirrorPort() {
+        return mirrorPort;
+    }
+
+    void start(int port) {
+        mirrorPort = port;
         isStarted = true;
         context.storage().directories().reservations().add(reserved);
         context.records().images().listen(listener);
@@ -120,7 +126,7 @@ final class ImageFollowers {
     }
 
     private boolean canServe() {
-        return hasMirror && context.storage().directory().isPresent();
+        return mirrorPort > 0 && context.storage().directory().isPresent();
     }
 
     /** The images of a repository that this member is to serve, the newest first. */
@@ -144,7 +150,7 @@ final class ImageFollowers {
         if (obstacle.isPresent()) {
             boolean isExempt = context.storage().directory().isEmpty()
                     || probe.author().equalsIgnoreCase(context.self())
-                    || (!hasMirror && context.settings().follows(context.self()));
+                    || (mirrorPort == 0 && context.settings().follows(context.self()));
             return probe.selector().isEmpty() && isExempt
                     ? ImageState.of(ImageState.Kind.OTHER)
                     : new ImageState(ImageState.Kind.REFUSED, obstacle.get());
@@ -162,7 +168,7 @@ final class ImageFollowers {
         if (context.storage().directory().isEmpty()) {
             return Optional.of("banyan.bulk.receive-directory is not set there; set it");
         }
-        if (!hasMirror) {
+        if (mirrorPort == 0) {
             return Optional.of(
                     isStarted
                             ? "banyan.mirror.port is not set there; set it"

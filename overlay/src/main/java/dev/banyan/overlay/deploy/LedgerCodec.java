@@ -6,6 +6,7 @@ import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.HookRun;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Driver;
 import dev.banyan.overlay.deploy.core.Failure;
@@ -42,6 +43,12 @@ import java.util.zip.InflaterInputStream;
 /** The body of a deployment's record: a format tag, then the deflated fields. Decoding throws {@link IllegalArgumentException} for malformed input. */
 final class LedgerCodec {
     private static final String FORMAT = "banyan-deployment 1";
+
+    /**
+     * The tag of a record in which versions have hooks or images. Earlier releases ignore such a record, so they neither activate a version without its hooks
+     * nor copy the ledger without them.
+     */
+    private static final String APPLICATION_FORMAT = "banyan-deployment 3";
 
     /** Leaves room in a record for a signature with a chain of RSA certificates. */
     private static final int BODY_BYTES_MAX = 11 * 1024;
@@ -81,7 +88,8 @@ final class LedgerCodec {
                     .list(kept, (out, one) -> write(write(out, one.intent()), one.progress()));
             LedgerExtension.write(writer, kept, entry.tombstones());
             byte[] fields = writer.toBytes();
-            byte[] body = new FieldWriter().text(FORMAT).bytes(deflate(fields)).toBytes();
+            byte[] body =
+                    new FieldWriter().text(format(kept)).bytes(deflate(fields)).toBytes();
             if (body.length <= BODY_BYTES_MAX && fields.length <= INFLATED_BYTES_MAX) {
                 return body;
             }
@@ -90,6 +98,14 @@ final class LedgerCodec {
         }
         throw new OverlayException("the record of " + entry.key() + " exceeds " + BODY_BYTES_MAX
                 + " bytes; use fewer shared paths or a smaller batch");
+    }
+
+    private static String format(List<Generation> generations) {
+        boolean isExtended = generations.stream()
+                .anyMatch(one -> one.intent().hasApplication()
+                        || one.progress().failures().stream()
+                                .anyMatch(failure -> failure.output().size() > HookRun.LINES_MAX));
+        return isExtended ? APPLICATION_FORMAT : FORMAT;
     }
 
     /** Whether one record has room for these tombstones. */
@@ -105,7 +121,7 @@ final class LedgerCodec {
 
     static Entry decode(byte[] body, int inflatedBytesMax) {
         FieldReader outer = new FieldReader(body);
-        if (!outer.text().equals(FORMAT)) {
+        if (!List.of(FORMAT, APPLICATION_FORMAT).contains(outer.text())) {
             throw new IllegalArgumentException("its format is unknown; upgrade Banyan");
         }
         FieldReader in = new FieldReader(inflate(outer.bytes(), inflatedBytesMax));
@@ -197,6 +213,9 @@ final class LedgerCodec {
     }
 
     static void write(FieldWriter out, Content content) {
+        if (content.hasApplication()) {
+            content.application().write(out.text(ApplicationCodec.TAG));
+        }
         out.text(content.manifest())
                 .text(content.digest())
                 .number(content.streamBytes())
@@ -206,7 +225,17 @@ final class LedgerCodec {
     }
 
     static Content content(FieldReader in) {
-        Content content = new Content(in.text(), in.text(), in.number(), in.flag(), in.text(), shared(in));
+        String first = in.text();
+        boolean hasApplication = first.equals(ApplicationCodec.TAG);
+        Application application = hasApplication ? ApplicationCodec.read(in) : Application.NONE;
+        Content content = new Content(
+                hasApplication ? in.text() : first,
+                in.text(),
+                in.number(),
+                in.flag(),
+                in.text(),
+                shared(in),
+                application);
         DirectoryHeader.requireDigest(content.manifest());
         DirectoryHeader.requireDigest(content.digest());
         if (!content.file().isEmpty()) {
@@ -265,7 +294,7 @@ final class LedgerCodec {
                 targets(in),
                 in.list(
                         Driver.FAILURES_MAX + 1,
-                        one -> new Failure(one.text(), count(one), one.text(), one.texts(HookRun.LINES_MAX))),
+                        one -> new Failure(one.text(), count(one), one.text(), one.texts(FailureOutput.LINES_MAX))),
                 Migration.UNSUPPORTED);
     }
 

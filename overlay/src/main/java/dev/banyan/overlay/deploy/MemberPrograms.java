@@ -3,6 +3,8 @@ package dev.banyan.overlay.deploy;
 import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.HookRun;
+import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.Installed;
@@ -23,12 +25,14 @@ import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Switches one name, and runs the member's hooks and health check for it. Called on the {@link DeployThread}, without blocking it. Results arrive on other
+ * Switches one name, and runs the hooks and the health check of the version or the member. Called on the {@link DeployThread}, without blocking it. Results arrive on other
  * threads, unless the node stops first.
  */
 final class MemberPrograms {
@@ -39,6 +43,8 @@ final class MemberPrograms {
 
     private final DeployContext context;
     private final DeployedName versions;
+    private final NeededImages images;
+    private final Follower.Programs programs;
     private final Supplier<String> environment;
 
     private volatile String note = "";
@@ -47,20 +53,21 @@ final class MemberPrograms {
     private @Nullable Invocation cancellable;
 
     /** @param environment the one that the member follows */
-    MemberPrograms(DeployContext context, DeployedName versions, Supplier<String> environment) {
+    MemberPrograms(DeployContext context, DeployedName versions, NeededImages images, Supplier<String> environment) {
+        this.images = images;
+        this.programs =
+                context.settings().programs(String.valueOf(versions.path().getFileName()));
         this.context = context;
         this.versions = versions;
         this.environment = environment;
     }
 
-    private Map<String, String> variables(String previous, boolean isRollback) {
-        return Map.of(
-                "BANYAN_ENVIRONMENT",
-                Environments.text(environment.get()),
-                "BANYAN_PREVIOUS_DIGEST",
-                previous,
-                "BANYAN_ROLLBACK",
-                String.valueOf(isRollback));
+    private Map<String, String> variables(Content version, String previous, boolean isRollback) {
+        Map<String, String> variables = new HashMap<>(images.variables(version.application()));
+        variables.put("BANYAN_ENVIRONMENT", Environments.text(environment.get()));
+        variables.put("BANYAN_PREVIOUS_DIGEST", previous);
+        variables.put("BANYAN_ROLLBACK", String.valueOf(isRollback));
+        return variables;
     }
 
     private Invocation invocation(Installed installed, Intent intent) {
@@ -68,11 +75,32 @@ final class MemberPrograms {
                 intent.author(),
                 versions.path(),
                 installed.content().version(),
-                variables(installed.previous(), installed.rollback()));
+                variables(installed.content(), installed.previous(), installed.rollback()));
     }
 
-    private List<String> command(Follower.Program program) {
-        return Objects.requireNonNull(context.settings().commands().get(program));
+    private Optional<List<String>> applicationHook(String key, Content version) {
+        return Optional.ofNullable(version.application().hooks().get(key))
+                .filter(command -> programs.runsApplicationHooks());
+    }
+
+    /** The version's program takes precedence over that of the member. Blocking. */
+    private Invocation.Program program(Follower.Program program, Content version) throws IOException {
+        Optional<List<String>> own = applicationHook(Application.key(program), version);
+        return own.isPresent()
+                ? new Invocation.Program(own.get(), Optional.of(versions.directoryOf(version)))
+                : new Invocation.Program(
+                        Objects.requireNonNull(context.settings().commands().get(program)), Optional.empty());
+    }
+
+    /** The reason why the member must not activate a version: it would skip one of its hooks. Any thread. */
+    Optional<String> refusal(Content version) {
+        return Optional.of(programs.unmet(version))
+                .filter(unmet -> !unmet.isEmpty())
+                .map(unmet -> "the version has hooks ("
+                        + unmet.stream().map(Application::key).collect(Collectors.joining(", ")) + "), but "
+                        + DeploySettings.APPLICATION_HOOKS + " does not match "
+                        + versions.path().getFileName()
+                        + " there; add the name and restart the node");
     }
 
     /** The warning of the last successful activation; empty if there is none. Any thread. */
@@ -80,49 +108,79 @@ final class MemberPrograms {
         return note;
     }
 
+    private String note(Installed installed, Optional<StoredVersion> replaced) {
+        boolean isOverridden = !programs.runsApplicationHooks()
+                && !installed.content().application().hooks().isEmpty();
+        return Stream.of(
+                        versions.hiddenNote(replaced),
+                        isOverridden
+                                ? "the hooks of banyan.receive ran instead of the version's, because "
+                                        + DeploySettings.APPLICATION_HOOKS + " does not match the name"
+                                : "",
+                        replaced.map(versions::unsharedNote).orElse(""))
+                .filter(text -> !text.isEmpty())
+                .collect(Collectors.joining("; "));
+    }
+
     void activate(Installed installed, Intent intent, Consumer<Follower.Result> done) {
         note = "";
+        Content version = installed.content();
         LOG.info(
                 "activating version {} of {} (generation {} from {})",
-                VersionId.abbreviate(installed.content().version()),
+                VersionId.abbreviate(version.version()),
                 versions.path().getFileName(),
                 intent.number(),
                 intent.author());
         Invocation invocation = invocation(installed, intent);
         cancellable = invocation;
+        // An activation that a restart has interrupted is not staged again, although the settings may have changed.
+        Optional<String> refusal = refusal(version);
+        if (refusal.isPresent()) {
+            done.accept(new Follower.Result(refusal.get(), List.of()));
+            return;
+        }
         inBackground("activate", done, () -> {
             Optional<StoredVersion> replaced = versions.current();
             // After the hook, so that the switch is not delayed and the application has stopped writing.
             Consumer<Follower.Result> noting = result -> Callbacks.POOL.execute(() -> {
                 try {
-                    note = replaced.filter(any -> result.failure().isEmpty())
-                            .map(versions::unsharedNote)
-                            .orElse("");
+                    note = result.failure().isEmpty() ? note(installed, replaced) : "";
                 } finally {
-                    done.accept(result);
+                    explain(version, invocation, result, done);
                 }
             });
-            Path linked = versions.activate(
-                    installed.content(), intent, intent.author() + "/deployment/" + UUID.randomUUID());
-            if (installed.run().isEmpty() || !context.settings().hasHook()) {
+            Path linked = versions.activate(version, intent, intent.author() + "/deployment/" + UUID.randomUUID());
+            if (installed.run().isEmpty() || !programs.has(Follower.Program.HOOK, version)) {
                 noting.accept(Follower.Result.OK);
             } else {
                 context.storage()
                         .hooks()
                         .runDeployed(
-                                installed.run(), invocation, linked, run -> noting.accept(result("the hook", run)));
+                                installed.run(),
+                                invocation.of(program(Follower.Program.HOOK, version)),
+                                linked,
+                                run -> noting.accept(result("the hook", run)));
             }
         });
     }
 
     void run(Follower.Program hook, Installed installed, Intent intent, Consumer<Follower.Result> done) {
-        cancellable = invocation(installed, intent);
-        run(hook, cancellable, run -> done.accept(result("the " + DeploySettings.key(hook) + " hook", run)));
+        Content version = installed.content();
+        Invocation invocation = invocation(installed, intent);
+        cancellable = invocation;
+        inBackground(
+                "run a hook of",
+                done,
+                () -> run(
+                        hook,
+                        invocation.of(program(hook, version)),
+                        run -> explain(
+                                version, invocation, result("the " + DeploySettings.key(hook) + " hook", run), done)));
     }
 
     private void run(Follower.Program hook, Invocation invocation, Consumer<HookRun> done) {
         LOG.info("running the {} hook for {}", DeploySettings.key(hook), versions.path());
-        context.storage().hooks().programs().runLifecycle(command(hook), invocation, run -> {
+        context.storage().hooks().programs().runLifecycle(invocation, run -> {
             if (!run.worked()) {
                 LOG.warn(
                         "the {} hook for {} failed (exit code {}): {}",
@@ -141,27 +199,56 @@ final class MemberPrograms {
     }
 
     void check(Installed installed, Intent intent, Consumer<Follower.Result> done) {
-        context.storage()
-                .hooks()
-                .programs()
-                .check(
-                        command(Follower.Program.HEALTH_CHECK),
-                        invocation(installed, intent),
-                        run -> done.accept(result("the health check", run)));
+        Invocation invocation = invocation(installed, intent);
+        inBackground(
+                "check the health of",
+                done,
+                () -> context.storage()
+                        .hooks()
+                        .programs()
+                        .check(
+                                invocation.of(program(Follower.Program.HEALTH_CHECK, installed.content())),
+                                run -> done.accept(result("the health check", run))));
+    }
+
+    /** Adds the output of the version's {@code failure-output} hook, if it has one, to a failed health check. */
+    void explain(Installed installed, Intent intent, Follower.Result result, Consumer<Follower.Result> done) {
+        explain(installed.content(), invocation(installed, intent), result, done);
+    }
+
+    private void explain(Content version, Invocation failed, Follower.Result result, Consumer<Follower.Result> done) {
+        List<String> command =
+                applicationHook(Application.FAILURE_OUTPUT, version).orElse(null);
+        if (command == null || result.failure().isEmpty() || failed.isCancelled()) {
+            done.accept(result);
+            return;
+        }
+        inBackground("explain the failure of", ignored -> done.accept(result), () -> {
+            Invocation invocation =
+                    failed.of(new Invocation.Program(command, Optional.of(versions.directoryOf(version))));
+            context.storage().hooks().programs().explain(invocation, run -> {
+                // Without an exit code, the last line says why the program did not start or finish.
+                List<String> log = run.exitCode() < 0 ? run.output() : invocation.output();
+                done.accept(new Follower.Result(result.failure(), FailureOutput.join(result.output(), log)));
+            });
+        });
     }
 
     /** @param done also learns whether the outcome is known */
     void migrate(Intent intent, String previous, BiConsumer<Follower.Result, Boolean> done) {
-        Map<String, String> variables = new HashMap<>(variables(previous, false));
+        Content version = intent.desired();
+        Map<String, String> variables = variables(version, previous, false);
         inBackground("prepare the migration of", failure -> done.accept(failure, true), () -> {
-            variables.put(
-                    "BANYAN_PATH", versions.prepare(intent.desired(), intent).toString());
+            variables.put("BANYAN_PATH", versions.prepare(version, intent).toString());
+            Invocation invocation = new Invocation(intent.author(), versions.path(), version.version(), variables);
             run(
                     Follower.Program.BEFORE_ROLLOUT,
-                    new Invocation(
-                            intent.author(), versions.path(), intent.desired().version(), variables),
-                    run -> done.accept(
-                            result("the migration", run), run.exitCode() >= 0 && !KILLED.contains(run.exitCode())));
+                    invocation.of(program(Follower.Program.BEFORE_ROLLOUT, version)),
+                    run -> explain(
+                            version,
+                            invocation,
+                            result("the migration", run),
+                            result -> done.accept(result, run.exitCode() >= 0 && !KILLED.contains(run.exitCode()))));
         });
     }
 

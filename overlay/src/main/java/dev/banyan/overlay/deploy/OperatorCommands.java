@@ -6,6 +6,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Assignment;
 import dev.banyan.overlay.deploy.core.Commands;
 import dev.banyan.overlay.deploy.core.Content;
@@ -129,7 +130,7 @@ final class OperatorCommands {
                                     key.name(),
                                     build.content().version(),
                                     build.contentBytes(),
-                                    WavePlanner.all(request.strategy(), survey),
+                                    WavePlanner.all(request.strategy(), survey.running(build.content())),
                                     targets.stream()
                                             .filter(member -> !holders.contains(member))
                                             .toList(),
@@ -144,6 +145,8 @@ final class OperatorCommands {
 
     private Generation generation(Commands commands, Request request, Build build) {
         requireNoOverlap(commands, request.key(), request.selector());
+        // A push may have expired an image while the build was read.
+        choice(request).requireImages(build.content().application());
         commands.ledger().live().ifPresent(request.call()::requireWithinLimit);
         DeployOptions options = request.options();
         return commands.deploy(
@@ -152,6 +155,15 @@ final class OperatorCommands {
                 options.unshared(),
                 request.strategy(),
                 options.supersede());
+    }
+
+    private ApplicationChoice choice(Request request) {
+        return new ApplicationChoice(
+                request.key(),
+                request.selector(),
+                context.trusted(request.key()),
+                request.survey(),
+                context.images().trusted());
     }
 
     private void requireNoOverlap(Commands commands, DeploymentKey key, String selector) {
@@ -267,6 +279,8 @@ final class OperatorCommands {
     private Build read(Path path, Request request, boolean isDryRun) {
         String name = request.key().name();
         DeployOptions options = request.options();
+        ApplicationChoice choice = choice(request);
+        Application application = choice.ofBuild(options);
         try (DeploySource source = DeploySource.open(
                 path, options.directory(), options.shared(), context.host().temporaryFile(name))) {
             if (source.contentBytes() == 0) {
@@ -286,7 +300,9 @@ final class OperatorCommands {
                             directory(name),
                             name,
                             context.host().self());
-            return new Build(content, fingerprint, source.contentBytes(), options.message(), source.notes());
+            List<String> notes = new ArrayList<>(source.notes());
+            notes.addAll(choice.notes(application, options));
+            return new Build(content.with(application), fingerprint, source.contentBytes(), options.message(), notes);
         } catch (IOException e) {
             throw new OverlayException(
                     String.valueOf(StoreException.of("deploy", path, e).getMessage()), e);
@@ -315,7 +331,7 @@ final class OperatorCommands {
                     .share(options.shared())
                     .shared();
             Build build = new Build(
-                    content.withShared(shared),
+                    content.withShared(shared).with(choice(request).ofPromoted(content.application(), options)),
                     tested.fingerprint(),
                     content.streamBytes(),
                     options.message().isEmpty()
@@ -399,6 +415,14 @@ final class OperatorCommands {
                     Generation planned = command.apply(commands);
                     Generation head = commands.ledger().head().orElseThrow();
                     Content target = planned.intent().desired();
+                    ApplicationChoice.expired(
+                                    target.application(), context.images().trusted())
+                            .filter(image -> !planned.id().equals(head.id()))
+                            .ifPresent(image -> {
+                                throw new OverlayException("cannot roll back " + key + " to version "
+                                        + VersionId.abbreviate(target.version()) + ": its image " + image
+                                        + " has expired; push it again");
+                            });
                     boolean isPinned = planned.id().equals(head.id())
                             || head.intent().stable().filter(target::equals).isPresent();
                     List<String> notes = request.version().isEmpty() && head.reverts()

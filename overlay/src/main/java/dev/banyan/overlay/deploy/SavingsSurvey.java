@@ -40,13 +40,17 @@ final class SavingsSurvey {
                 host.saved(name).map(SavingsSurvey::encode).orElse("")));
     }
 
-    /** See {@link dev.banyan.overlay.Deployments#savings}. */
-    CompletionStage<Savings> ask(DeploymentStatus status) {
+    /**
+     * See {@link dev.banyan.overlay.Deployments#savings}.
+     *
+     * @param version the ID of the transferred files, which does not cover hooks and images
+     */
+    CompletionStage<Savings> ask(DeploymentStatus status, String version) {
         List<String> current = status.members().stream()
                 .filter(member -> member.state() == DeploymentStatus.MemberState.CURRENT)
                 .map(DeploymentStatus.Member::name)
                 .toList();
-        String version = status.generation().version();
+
         return ask(
                 version.isEmpty() ? List.of() : List.of(ReceivedDirectories.supplyName(status.plainName(), version)),
                 current);

@@ -24,18 +24,23 @@ public final class DeploymentPrograms {
      *
      * @param listener receives the result, unless the node stops first; must not block
      */
-    public void check(List<String> command, Invocation invocation, Consumer<HookRun> listener) {
+    public void check(Invocation invocation, Consumer<HookRun> listener) {
+        runBriefly(HookProcess.Role.HEALTH_CHECK, invocation, listener);
+    }
+
+    /** Runs the program whose output accompanies a failure, with the time limit of a health check. The result is reported as for {@link #check}. */
+    public void explain(Invocation invocation, Consumer<HookRun> listener) {
+        runBriefly(HookProcess.Role.FAILURE_OUTPUT, invocation, listener);
+    }
+
+    private void runBriefly(HookProcess.Role role, Invocation invocation, Consumer<HookRun> listener) {
         threads.forDeployments()
-                .execute(() -> runOnce(
-                                HookProcess.Role.HEALTH_CHECK,
-                                command,
-                                invocation,
-                                UUID.randomUUID().toString())
-                        .ifPresent(listener));
+                .execute(() ->
+                        runOnce(role, invocation, UUID.randomUUID().toString()).ifPresent(listener));
     }
 
     /** Runs a lifecycle hook. If the node dies, its next start ends the hook. The result is reported as for {@link #check}. */
-    public void runLifecycle(List<String> command, Invocation invocation, Consumer<HookRun> listener) {
+    public void runLifecycle(Invocation invocation, Consumer<HookRun> listener) {
         String run = UUID.randomUUID().toString();
         HookRecord record = new HookRecord(
                 HookRecord.FORMAT,
@@ -50,16 +55,16 @@ public final class DeploymentPrograms {
         // Through the scheduler, which ends the hooks of the previous start first.
         threads.schedule(() -> threads.forDeployments().execute(() -> {
             records.writeIfPossible(record);
-            runOnce(HookProcess.Role.HOOK, command, invocation, run).ifPresent(result -> {
+            runOnce(HookProcess.Role.HOOK, invocation, run).ifPresent(result -> {
                 records.remove(record);
                 listener.accept(result);
             });
         }));
     }
 
-    private Optional<HookRun> runOnce(HookProcess.Role role, List<String> command, Invocation invocation, String run) {
+    private Optional<HookRun> runOnce(HookProcess.Role role, Invocation invocation, String run) {
         try {
-            return launcher.run(role, command, invocation, run);
+            return launcher.run(role, invocation, run);
         } catch (IOException e) {
             return Optional.of(HookRun.failed("it did not run: " + e, List.of()));
         }

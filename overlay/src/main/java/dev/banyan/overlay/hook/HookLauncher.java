@@ -12,7 +12,6 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,11 +38,10 @@ final class HookLauncher {
      * @return empty if the node stops first
      * @throws IOException if the received file cannot be read to compute its digest
      */
-    Optional<HookRun> run(HookProcess.Role role, List<String> command, Invocation invocation, String run)
-            throws IOException {
+    Optional<HookRun> run(HookProcess.Role role, Invocation invocation, String run) throws IOException {
         Duration timeout = role == HookProcess.Role.HOOK ? hookTimeout : CHECK_TIMEOUT;
-        HookProcess process =
-                new HookProcess(role, command, environment(invocation, run), timeout, invocation::isCancelled);
+        HookProcess process = new HookProcess(
+                role, invocation.program, environment(invocation, run), timeout, invocation::isCancelled);
         running.add(process);
         if (stopping) {
             process.stop();
@@ -51,6 +49,7 @@ final class HookLauncher {
         try {
             return process.run();
         } finally {
+            invocation.ended(process.output());
             running.remove(process);
         }
     }

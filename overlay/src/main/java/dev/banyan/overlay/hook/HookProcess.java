@@ -19,10 +19,11 @@ final class HookProcess {
     /** Of what is there when the program has ended: another one that it has left may go on writing. */
     private static final int REST_PARTS_MAX = 64;
 
-    /** The two kinds of program, as messages name them. */
+    /** The kinds of program, as messages name them. */
     enum Role {
         HOOK("the hook", " (banyan.receive.hook-timeout)"),
-        HEALTH_CHECK("the health check", "");
+        HEALTH_CHECK("the health check", ""),
+        FAILURE_OUTPUT("the program", "");
 
         private final String text;
         private final String timeoutSetting;
@@ -34,7 +35,7 @@ final class HookProcess {
     }
 
     private final Role role;
-    private final List<String> command;
+    private final Invocation.Program program;
     private final Map<String, String> environment;
     private final Duration timeout;
     private final BooleanSupplier cancelled;
@@ -45,12 +46,12 @@ final class HookProcess {
     /** @param environment besides that of the node; has {@link HookProcesses#VARIABLE} */
     HookProcess(
             Role role,
-            List<String> command,
+            Invocation.Program program,
             Map<String, String> environment,
             Duration timeout,
             BooleanSupplier cancelled) {
         this.role = role;
-        this.command = command;
+        this.program = program;
         this.environment = environment;
         this.timeout = timeout;
         this.cancelled = cancelled;
@@ -59,6 +60,11 @@ final class HookProcess {
     /** Ends the program and all that it has started, soon. Any thread. */
     void stop() {
         stopped = true;
+    }
+
+    /** The end of the output, after {@link #run}. */
+    List<String> output() {
+        return output.lines();
     }
 
     /** Waits for the program no longer, and leaves it alone. Any thread. */
@@ -71,7 +77,8 @@ final class HookProcess {
         if (cancelled.getAsBoolean()) {
             return Optional.of(HookRun.failed("cancelled", List.of()));
         }
-        ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+        ProcessBuilder builder = new ProcessBuilder(program.command()).redirectErrorStream(true);
+        program.directory().ifPresent(directory -> builder.directory(directory.toFile()));
         builder.environment().putAll(environment);
         builder.environment().remove("BANYAN_JOIN_TOKEN");
         // systemd would take the notifications of a hook for those of the node.

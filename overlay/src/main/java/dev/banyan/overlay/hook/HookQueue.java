@@ -174,6 +174,9 @@ final class HookQueue {
         String run = UUID.randomUUID().toString();
         Invocation invocation =
                 deployed.orElseGet(() -> new Invocation(record.source(), record.path(), record.version(), Map.of()));
+        if (invocation.program.command().isEmpty()) {
+            invocation = invocation.of(new Invocation.Program(settings.command(), Optional.empty()));
+        }
         try {
             if (deployed.isPresent()) {
                 records.writeIfPossible(record.begun(run));
@@ -183,7 +186,7 @@ final class HookQueue {
             // This run may undo the effect of an earlier successful one.
             removeOtherFinished(record);
             LOG.info("running the hook for {} from {}", record.target(), record.source());
-            Optional<HookRun> result = launcher.run(HookProcess.Role.HOOK, settings.command(), invocation, run);
+            Optional<HookRun> result = launcher.run(HookProcess.Role.HOOK, invocation, run);
             result.ifPresent(ended -> log(record, ended));
             return result;
         } catch (IOException e) {

@@ -252,6 +252,7 @@ class PackageDirectionTest {
                 Part.of(
                         "overlay.release.store",
                         "overlay.buffer",
+                        "overlay.text",
                         "overlay.bulk.disk",
                         "overlay.bulk.transfer",
                         "overlay.release.core",
@@ -719,6 +720,7 @@ class PackageDirectionTest {
                         "server.cli.deploy",
                         "server.admin.request",
                         "overlay.text",
+                        "server.mirror.pushed",
                         "server.cli.transfer",
                         "server.cli",
                         "server.cli.text",

@@ -84,7 +84,7 @@ public final class StandaloneNode implements AutoCloseable {
         TopicTokens topicTokens = new TopicTokens(adminSettings.topicTokens());
         ConfigReloader reloader = new ConfigReloader(node, group, process, settings, topicTokens);
         NodeImages images = new NodeImages(
-                group.deploymentService().startImages(server.mirror().port() > 0),
+                group.deploymentService().startImages(server.mirror().port()),
                 node.settings().stateDirectory().orElseThrow(),
                 node.storage().budget(),
                 group.unreachable()::names);

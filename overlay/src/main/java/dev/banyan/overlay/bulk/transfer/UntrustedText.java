@@ -51,7 +51,7 @@ public final class UntrustedText {
     }
 
     /** The last of these lines, without control characters: at most so many, and about so many characters in all. */
-    static List<String> lastLines(List<String> lines, int linesMax, int charsMax) {
+    public static List<String> lastLines(List<String> lines, int linesMax, int charsMax) {
         ArrayDeque<String> last = new ArrayDeque<>();
         int room = charsMax;
         for (int at = lines.size() - 1; at >= 0 && last.size() < linesMax && room > 0; at--) {

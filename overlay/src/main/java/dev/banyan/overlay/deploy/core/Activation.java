@@ -86,12 +86,16 @@ final class Activation {
             enter(nowNanos, Step.DRAINED);
         } else if (step == Step.RETURNING || !result.failure().isEmpty()) {
             enter(nowNanos, Step.ENDED);
-        } else if (programs.has(Follower.Program.HEALTH_CHECK)) {
+        } else if (programs.has(Follower.Program.HEALTH_CHECK, target.content())) {
             enter(nowNanos, Step.CHECKING);
             gate = new HealthGate(nowNanos, intent, programs.checkThreshold());
         } else {
             passed(nowNanos);
         }
+    }
+
+    boolean isCheckDecisive(long nowNanos) {
+        return gate != null && gate.isLastChance(nowNanos);
     }
 
     void checked(long nowNanos, Follower.Result outcome) {
@@ -104,7 +108,7 @@ final class Activation {
     }
 
     private void passed(long nowNanos) {
-        if (programs.has(Follower.Program.AFTER_HEALTHY)) {
+        if (programs.has(Follower.Program.AFTER_HEALTHY, target.content())) {
             enter(nowNanos, Step.RETURNING);
             actions.run(Follower.Program.AFTER_HEALTHY, target, intent);
         } else {

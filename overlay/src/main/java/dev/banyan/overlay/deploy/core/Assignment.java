@@ -36,7 +36,9 @@ public record Assignment(String selector, Content content, String fingerprint, L
 
     boolean hasSameBytes(Assignment other) {
         return content.version().equals(other.content.version())
-                || (!fingerprint.isEmpty() && fingerprint.equals(other.fingerprint));
+                || (!fingerprint.isEmpty()
+                        && fingerprint.equals(other.fingerprint)
+                        && content.application().equals(other.content.application()));
     }
 
     /** The assignment for the members outside a scope; empty if there can be none. */

@@ -336,7 +336,8 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
             return migration.in(Migration.State.DONE);
         }
         if (decision == Migration.Decision.RETRY || !isUnknown) {
-            return migration.planned(survey, progress.targets(), migration.run() + 1);
+            return migration.planned(
+                    survey.running(live().intent().desired()), progress.targets(), migration.run() + 1);
         }
         if (!survey.targets().containsKey(member) || survey.is(member, Report.Flag.MIGRATION_UNKNOWN)) {
             throw new CommandRefusedException("the outcome of the migration of " + name + " on " + member
@@ -396,7 +397,9 @@ public record Commands(String name, String self, Ledger ledger, Survey survey) {
     }
 
     private Generation start(Intent intent, Progress.Phase phase, int limit) {
-        return new Generation(intent, initial(phase, limit, targets()));
+        return new Generation(
+                intent,
+                new Commands(name, self, ledger, survey.running(intent.desired())).initial(phase, limit, targets()));
     }
 
     private Progress initial(Progress.Phase phase, int limit, Targets targets) {

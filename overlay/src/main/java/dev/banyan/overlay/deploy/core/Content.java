@@ -1,6 +1,10 @@
 package dev.banyan.overlay.deploy.core;
 
+import dev.banyan.overlay.digest.FieldWriter;
+import dev.banyan.overlay.digest.Sha256;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * A deployable version.
@@ -10,19 +14,55 @@ import java.util.List;
  * @param streamBytes length of the manifest and all contents
  * @param file for a single file, its name inside the version; empty for a directory
  * @param shared relative paths that are linked to storage outside the version
+ * @param application the hooks and images; versions that differ only in these share their files
  */
 public record Content(
-        String manifest, String digest, long streamBytes, boolean withOwners, String file, List<String> shared) {
+        String manifest,
+        String digest,
+        long streamBytes,
+        boolean withOwners,
+        String file,
+        List<String> shared,
+        Application application) {
     public Content {
         shared = List.copyOf(shared);
+        // Absent in the files of earlier releases.
+        application = Objects.requireNonNullElse(application, Application.NONE);
+    }
+
+    /** A version without hooks and images. */
+    public Content(
+            String manifest, String digest, long streamBytes, boolean withOwners, String file, List<String> shared) {
+        this(manifest, digest, streamBytes, withOwners, file, shared, Application.NONE);
+    }
+
+    public Content with(Application other) {
+        return new Content(manifest, digest, streamBytes, withOwners, file, shared, other);
+    }
+
+    /** The version without its hooks and images, as it is stored and transferred. */
+    public Content files() {
+        return with(Application.NONE);
+    }
+
+    /** Whether the version has hooks or images. */
+    public boolean hasApplication() {
+        return !application.equals(Application.NONE);
     }
 
     public Content withShared(List<String> paths) {
-        return new Content(manifest, digest, streamBytes, withOwners, file, paths);
+        return new Content(manifest, digest, streamBytes, withOwners, file, paths, application);
     }
 
     /** The version ID that users and hooks see. */
     public String version() {
+        if (hasApplication()) {
+            return HexFormat.of()
+                    .formatHex(Sha256.create()
+                            .digest(application
+                                    .write(new FieldWriter().text(digest))
+                                    .toBytes()));
+        }
         return digest.isEmpty() ? manifest : digest;
     }
 }

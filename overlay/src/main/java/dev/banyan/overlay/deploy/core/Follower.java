@@ -64,16 +64,32 @@ public final class Follower {
      *
      * @param checkInterval the pause between health checks outside a rollout
      * @param checkThreshold the consecutive failed checks that make the member unhealthy
+     * @param runsApplicationHooks whether it also runs those that the versions of the name bring
      */
-    public record Programs(Set<Program> configured, Duration checkInterval, int checkThreshold) {
-        boolean has(Program program) {
+    public record Programs(
+            Set<Program> configured, Duration checkInterval, int checkThreshold, boolean runsApplicationHooks) {
+        private boolean has(Program program) {
             return configured.contains(program);
+        }
+
+        /** Whether the member runs a program for a version, its own or that of the version. */
+        public boolean has(Program program, Content version) {
+            return has(program)
+                    || (runsApplicationHooks && version.application().defines(program));
+        }
+
+        /** The hooks of a version for which the member would run nothing. */
+        public List<Program> unmet(Content version) {
+            return Stream.of(Program.values())
+                    .filter(program -> version.application().defines(program) && !has(program, version))
+                    .toList();
         }
 
         /** Adds the flags that follow from the programs. */
         public Report describe(Report report) {
             return report.with(Report.Flag.CHECKED, has(Program.HOOK) || has(Program.HEALTH_CHECK))
-                    .with(Report.Flag.MIGRATES, has(Program.BEFORE_ROLLOUT));
+                    .with(Report.Flag.MIGRATES, has(Program.BEFORE_ROLLOUT))
+                    .with(Report.Flag.APPLICATION_HOOKS, runsApplicationHooks);
         }
     }
 
@@ -222,6 +238,11 @@ public final class Follower {
         switcher.checked(nowNanos, number, result);
     }
 
+    /** Whether a failure of the running health check would be reported, rather than only counted. */
+    public boolean isCheckDecisive(long nowNanos) {
+        return switcher.isCheckDecisive(nowNanos);
+    }
+
     /** The migration has ended. Its outcome is not known if it was killed. */
     public void migrated(Result result, boolean isKnown) {
         migrator.ended(result, isKnown);
@@ -246,7 +267,7 @@ public final class Follower {
         if (to.isRollout()
                 && migration.state() == Migration.State.RUNNING
                 && migration.member().equals(self)
-                && programs.has(Program.BEFORE_ROLLOUT)
+                && programs.has(Program.BEFORE_ROLLOUT, to.head().intent().desired())
                 && staging.has(to, to.head().intent().desired(), switcher.installed())) {
             migrator.start(
                     to.head(),
@@ -324,13 +345,13 @@ public final class Follower {
                         .toList();
     }
 
-    /** The member's need for a version. */
+    /** The member's need for the {@link Content#files} of a version. */
     public SupplyPlan.Demand demand(long nowNanos, String version) {
         Goal to = goal;
         Content content = to == null
                 ? null
                 : to.needed()
-                        .filter(needed -> needed.version().equals(version))
+                        .filter(needed -> needed.files().version().equals(version))
                         .findFirst()
                         .orElse(null);
         Copy copy = content == null ? null : staging.get(content).orElse(null);

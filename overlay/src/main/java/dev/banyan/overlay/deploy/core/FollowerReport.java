@@ -40,6 +40,9 @@ record FollowerReport(long nowNanos, Ledger ledger, Switcher switcher, Staging s
         if (found.presence() == Inspection.Presence.BLOCKED) {
             return report(Report.State.FAILED, found.detail());
         }
+        if (found.presence() == Inspection.Presence.AWAITS_IMAGE) {
+            return report(Report.State.FETCHING, "");
+        }
         if (staging.has(goal, target, installed)) {
             return blocker.isEmpty()
                     ? report(Report.State.STAGED, "")

@@ -23,14 +23,18 @@ final class HealthGate {
         this.threshold = threshold;
     }
 
+    /** Whether one more failure would close the gate. */
+    boolean isLastChance(long nowNanos) {
+        return nowNanos >= deadlineNanos && failures + 1 >= threshold;
+    }
+
     /** Takes the result of a run. A failure before the deadline only restarts the period, because a service needs time to start. */
     Installed.Outcome checked(long nowNanos, boolean passed) {
         if (!passed) {
             passingSinceNanos = OptionalLong.empty();
+            boolean isFatal = isLastChance(nowNanos);
             failures++;
-            return nowNanos >= deadlineNanos && failures >= threshold
-                    ? Installed.Outcome.FAILED
-                    : Installed.Outcome.PENDING;
+            return isFatal ? Installed.Outcome.FAILED : Installed.Outcome.PENDING;
         }
         if (nowNanos < deadlineNanos) {
             failures = 0;

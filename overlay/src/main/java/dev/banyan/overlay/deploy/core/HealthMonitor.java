@@ -3,11 +3,13 @@ package dev.banyan.overlay.deploy.core;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Supplier;
 
 /** Schedules a member's health checks, and counts their consecutive failures. Part of {@link Follower}. */
 final class HealthMonitor {
     private final Follower.Programs programs;
     private final Follower.Actions actions;
+    private final Supplier<Optional<Installed>> running;
 
     private long checks;
     private boolean checking;
@@ -19,7 +21,8 @@ final class HealthMonitor {
     private int failures;
     private Follower.Result last = Follower.Result.OK;
 
-    HealthMonitor(Follower.Programs programs, Follower.Actions actions) {
+    HealthMonitor(Follower.Programs programs, Follower.Actions actions, Supplier<Optional<Installed>> running) {
+        this.running = running;
         this.programs = programs;
         this.actions = actions;
     }
@@ -48,7 +51,7 @@ final class HealthMonitor {
 
     /** Starts a check if one is due, and returns when the next one is. */
     long poll(long nowNanos, Installed installed, Intent intent, boolean isUrgent) {
-        if (checking || !programs.has(Follower.Program.HEALTH_CHECK)) {
+        if (checking || !programs.has(Follower.Program.HEALTH_CHECK, installed.content())) {
             return TreeProtocol.NEVER;
         }
         long pauseNanos = isUrgent || isSuspect()
@@ -80,8 +83,15 @@ final class HealthMonitor {
         return failures >= programs.checkThreshold() ? Optional.of(last) : Optional.empty();
     }
 
+    /** Whether one more failure would be an outage. */
+    boolean isLastChance() {
+        return failures + 1 >= programs.checkThreshold();
+    }
+
     boolean isSuspect() {
-        return programs.has(Follower.Program.HEALTH_CHECK)
+        return running.get()
+                        .filter(version -> programs.has(Follower.Program.HEALTH_CHECK, version.content()))
+                        .isPresent()
                 && (checkedNanos.isEmpty() || (failures > 0 && outage().isEmpty()));
     }
 }

@@ -47,6 +47,13 @@ public final class ImageCatalog {
         return all().stream().filter(image -> image.push().id() == id).toList();
     }
 
+    /** The tags and pushes with the digest of an image, the newest first. */
+    public List<PushedImage> pushesOf(Application.Image image) {
+        return of(image.repository()).stream()
+                .filter(one -> one.digest().equals(image.digest()))
+                .toList();
+    }
+
     /** Whether the tag has moved on, so that the image is available only by digest. */
     public boolean isReplaced(PushedImage image) {
         return of(image.repository()).stream().anyMatch(other -> other.replaces(image));
@@ -104,6 +111,21 @@ public final class ImageCatalog {
                 .repositories.values().stream()
                         .flatMap(own -> next.surplus(own.get(0)))
                         .toList();
+    }
+
+    /**
+     * The images that expire with a push, except those that deployed versions need. The current image of such an image's tag stays too, so that the tag does
+     * not return to the needed one.
+     */
+    public List<PushedImage> expiredBy(List<PushedImage> added, Collection<Application.Image> needed) {
+        List<PushedImage> kept =
+                needed.stream().flatMap(image -> pushesOf(image).stream()).toList();
+        return expiredBy(added).stream()
+                .filter(image -> !kept.contains(image))
+                .filter(image -> isReplaced(image)
+                        || added.stream().anyMatch(one -> one.replaces(image))
+                        || kept.stream().noneMatch(image::overrides))
+                .toList();
     }
 
     private Stream<PushedImage> surplus(PushedImage newest) {

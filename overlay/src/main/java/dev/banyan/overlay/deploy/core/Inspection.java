@@ -15,7 +15,14 @@ public record Inspection(Presence presence, boolean isCurrent, String detail, Op
         MISSING,
         INTACT,
         MODIFIED,
+        /** The member has the files, and waits for an image that the version needs. */
+        AWAITS_IMAGE,
         /** The version cannot be stored or activated under the name. */
         BLOCKED
+    }
+
+    /** The same files, with an obstacle to their activation. */
+    public Inspection as(Presence other, String cause) {
+        return new Inspection(other, isCurrent, cause, sent);
     }
 }

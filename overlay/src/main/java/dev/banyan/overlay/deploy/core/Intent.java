@@ -123,6 +123,15 @@ public record Intent(
                 selector, desired, details.map(Details::fingerprint).orElse(""));
     }
 
+    /** Whether it names a version with hooks or images. Earlier releases cannot read a record that contains it. */
+    public boolean hasApplication() {
+        return desired.hasApplication()
+                || stable.filter(Content::hasApplication).isPresent()
+                || details.stream()
+                        .flatMap(added -> added.stable().assignments().stream())
+                        .anyMatch(one -> one.content().hasApplication());
+    }
+
     /** Whether the intent ends the deployment. */
     public boolean removes() {
         return kind == Kind.REMOVE || kind == Kind.PURGE;

@@ -110,10 +110,28 @@ public record Ledger(List<Generation> generations) {
                 .distinct();
     }
 
-    /** Whether the history names a version. */
+    /** Whether the history names the {@link Content#files} of a version. */
     public boolean mentions(String version) {
         return Stream.concat(generations.stream().map(one -> one.intent().assignment()), everStable())
-                .anyMatch(one -> one.content().version().equals(version));
+                .anyMatch(one -> one.content().files().version().equals(version));
+    }
+
+    /** The hooks and images that the members within a scope run, which a deployment to them inherits. */
+    public Application application(Survey survey, String scope) {
+        return live().map(head -> {
+                    Content desired = head.intent().desired();
+                    Assignment last = head.intent().assignment();
+                    boolean isArriving =
+                            !head.phase().isFinal() && desired.hasApplication() && survey.concerns(last, scope);
+                    return isArriving
+                            ? desired
+                            : stable().first(one -> survey.concerns(one, scope))
+                                    .map(Assignment::content)
+                                    .or(head::lastStable)
+                                    .orElse(desired);
+                })
+                .map(Content::application)
+                .orElse(Application.NONE);
     }
 
     /** The paths that the next generation inherits. A rollout shares a path with its first wave, and unshares one only if it succeeds. */

@@ -73,6 +73,10 @@ public record Report(State state, String token, String version, String detail, L
         STRANDED,
         /** The member matches another environment too. */
         OVERLAP,
+        /** The node reads records with hooks and images. */
+        APPLICATIONS,
+        /** The member runs the hooks that the versions of this name bring. */
+        APPLICATION_HOOKS,
         /** The member has the hook for migrations. */
         MIGRATES,
         MIGRATING,
@@ -110,6 +114,29 @@ public record Report(State state, String token, String version, String detail, L
 
     Report as(State other, String cause, List<String> lines) {
         return new Report(other, token, version, cause, lines, flags);
+    }
+
+    /** Adds the flags that follow from the hooks of a version. */
+    Report running(Application application) {
+        boolean isChecked =
+                application.defines(Follower.Program.HOOK) || application.defines(Follower.Program.HEALTH_CHECK);
+        return is(Flag.APPLICATION_HOOKS)
+                ? with(Flag.CHECKED, isChecked)
+                        .with(Flag.MIGRATES, application.defines(Follower.Program.BEFORE_ROLLOUT))
+                : this;
+    }
+
+    /** Fails a target that cannot read a record with hooks or images, and would otherwise appear to be merely late. */
+    Report requiringApplications(String expected) {
+        return !state.follows() || is(Flag.APPLICATIONS)
+                ? this
+                : new Report(
+                        State.FAILED,
+                        expected,
+                        version,
+                        "it runs an earlier release of Banyan, which ignores deployments with hooks or images; upgrade it",
+                        List.of(),
+                        flags);
     }
 
     /** This report as a reader sees it that knows another token. */

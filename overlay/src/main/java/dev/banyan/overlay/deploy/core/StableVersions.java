@@ -21,6 +21,9 @@ public record StableVersions(List<Assignment> assignments) {
     /** The maximum number of assignments. */
     public static final int SIZE_MAX = 32;
 
+    /** The part of a record that hooks and images may take. The two newest versions of each selector are kept regardless. */
+    private static final int APPLICATION_BYTES_MAX = 4096;
+
     public StableVersions {
         assignments = List.copyOf(assignments);
     }
@@ -40,13 +43,21 @@ public record StableVersions(List<Assignment> assignments) {
         if (next.isEmpty() || !next.get(0).equals(deployed)) {
             next.add(0, deployed);
         }
-        if (next.size() > SIZE_MAX) {
+        while (next.size() > SIZE_MAX || applicationBytes(next) > APPLICATION_BYTES_MAX) {
             Map<String, Integer> counts = new TreeMap<>();
             List<Integer> depths = new ArrayList<>();
             next.forEach(one -> depths.add(counts.merge(one.selector(), 1, Integer::sum)));
+            if (next.size() <= SIZE_MAX && Collections.max(depths) <= 2) {
+                break;
+            }
             next.remove(depths.lastIndexOf(Collections.max(depths)));
         }
         return new StableVersions(next);
+    }
+
+    private static int applicationBytes(List<Assignment> all) {
+        return Application.recordBytes(
+                all.stream().map(one -> one.content().application()).toList());
     }
 
     /** Withdraws a deployment from the members of a scope, together with the preceding ones that have the same bytes. */

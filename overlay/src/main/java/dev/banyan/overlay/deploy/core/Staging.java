@@ -104,16 +104,24 @@ final class Staging {
     }
 
     void receiving(Content content) {
-        get(content).ifPresent(copy -> copy.receiving = true);
+        withFilesOf(content).forEach(version -> get(version).orElseThrow().receiving = true);
+    }
+
+    /** One download serves all versions that differ only in their hooks and images. */
+    private List<Content> withFilesOf(Content content) {
+        return copies.keySet().stream()
+                .filter(other -> other.files().equals(content.files()))
+                .toList();
     }
 
     void received(long nowNanos, Content content, String holder, Optional<String> failure) {
-        get(content).ifPresent(copy -> {
+        for (Content version : withFilesOf(content)) {
+            Copy copy = get(version).orElseThrow();
             copy.received(nowNanos, holder, failure);
             if (failure.isEmpty()) {
-                inspect(content, copy, false);
+                inspect(version, copy, false);
             }
-        });
+        }
     }
 
     Optional<Copy> get(Content content) {

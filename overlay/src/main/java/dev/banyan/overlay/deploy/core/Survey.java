@@ -24,8 +24,18 @@ public record Survey(
     public Survey relativeTo(Generation head) {
         String token = head.token();
         SortedMap<String, Report> relative = new TreeMap<>(reports);
-        relative.replaceAll((member, report) -> report.relativeTo(token));
-        return new Survey(relative, silent, sites, matches);
+        boolean hasApplication = head.intent().hasApplication();
+        relative.replaceAll(
+                (member, report) -> (hasApplication ? report.requiringApplications(token) : report).relativeTo(token));
+        return new Survey(relative, silent, sites, matches)
+                .running(head.intent().desired());
+    }
+
+    /** The survey with the flags that the members have with the hooks of a version. */
+    public Survey running(Content version) {
+        SortedMap<String, Report> all = new TreeMap<>(reports);
+        all.replaceAll((member, report) -> report.running(version.application()));
+        return new Survey(all, silent, sites, matches);
     }
 
     /** Combines two surveys. A member is silent only if it has responded to neither. */

@@ -57,7 +57,7 @@ final class Switcher {
         this.wiring = wiring;
         this.staging = wiring.staging();
         this.installed = stored;
-        this.health = new HealthMonitor(wiring.programs(), wiring.actions());
+        this.health = new HealthMonitor(wiring.programs(), wiring.actions(), () -> installed);
         this.permit = new PermitClient(wiring.actions()::permit);
         this.retryNanos = nowNanos + FIRST_RETRY_NANOS;
     }
@@ -101,6 +101,10 @@ final class Switcher {
 
     boolean isSuspect() {
         return activation == null && hasOutcome(Installed.Outcome.HEALTHY) && health.isSuspect();
+    }
+
+    boolean isCheckDecisive(long nowNanos) {
+        return activation == null ? health.isLastChance() : activation.isCheckDecisive(nowNanos);
     }
 
     void forget() {
@@ -362,7 +366,7 @@ final class Switcher {
                         .orElse(""),
                 to.reverts() && installed.isPresent());
         wasBroken = hasOutcome(Installed.Outcome.FAILED) || health.outage().isPresent();
-        boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH)
+        boolean drains = wiring.programs().has(Follower.Program.BEFORE_SWITCH, content)
                 && !adopts
                 && !(next.rollback() && (isDown() || to.head().isImmediate()));
         refused = Optional.empty();

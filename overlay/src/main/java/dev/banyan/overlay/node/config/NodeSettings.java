@@ -131,6 +131,12 @@ public record NodeSettings(
                             "require-signature",
                             "must be off without certificates, was on; set banyan.security.certificate, key and trusted");
         }
+        if (!settings.deploy().applicationHooks().isEmpty()
+                && settings.stateDirectory().isEmpty()) {
+            throw banyan.bad(
+                    "state-directory",
+                    "must be set when banyan.deploy.application-hooks is used, was ''; the node records pending hooks there");
+        }
         if (settings.runsHook() && settings.stateDirectory().isEmpty()) {
             throw banyan.bad(
                     "state-directory",

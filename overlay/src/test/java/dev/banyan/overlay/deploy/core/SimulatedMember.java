@@ -79,7 +79,7 @@ final class SimulatedMember extends Machine implements Follower.Actions {
         wakeNanos = Long.MAX_VALUE;
         permits = new Permits(now());
         follower = new Follower(
-                now(), name, new Follower.Programs(world.programs, Duration.ofSeconds(10), 3), stored, this);
+                now(), name, new Follower.Programs(world.programs, Duration.ofSeconds(10), 3, true), stored, this);
         merge();
     }
 

@@ -25,6 +25,7 @@ public record RolloutFields(
         Optional<Boolean> pauseOnFailure,
         Optional<Integer> minReachablePercent,
         boolean supersede,
+        ApplicationFields application,
         List<String> shared,
         Optional<String> message,
         Optional<List<String>> unshared,
@@ -46,6 +47,7 @@ public record RolloutFields(
                 onlyIf(options.isSet(Option.ON_FAILURE), !options.rollbackOnFailure()),
                 onlyIf(options.isSet(Option.MIN_REACHABLE), options.minReachable()),
                 options.supersede(),
+                ApplicationFields.of(options),
                 options.shared(),
                 Optional.of(options.message()),
                 onlyIf(!options.unshared().isEmpty(), options.unshared()),
@@ -72,6 +74,7 @@ public record RolloutFields(
             options = where.map(RequestValues::selector)
                     .map(options::withSelector)
                     .orElse(options);
+            options = application.applyTo(options);
             options = canary.map(options::withCanary).orElse(options);
             options = batch.map(options::withBatch).orElse(options);
             options = batchPercent.map(options::withBatchPercent).orElse(options);

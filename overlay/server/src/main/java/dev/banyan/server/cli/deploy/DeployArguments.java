@@ -6,6 +6,7 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.TargetOptions;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -26,6 +27,9 @@ final class DeployArguments {
 
     @Mixin
     private final RolloutArguments rollout = new RolloutArguments();
+
+    @Mixin
+    private final ApplicationArguments application = new ApplicationArguments();
 
     @Option(
             names = "--shared",
@@ -59,13 +63,17 @@ final class DeployArguments {
     @Mixin
     private final Confirmation confirmation = new Confirmation();
 
-    /** Returns the options, or throws {@link ParameterException}. */
-    DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory) {
+    /**
+     * Returns the options, or throws {@link ParameterException}.
+     *
+     * @param project supplies the hooks and images; empty for a promotion, which keeps the tested ones
+     */
+    DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory, Optional<ProjectFile> project) {
         if (allMembers && spec.commandLine().getParseResult().hasMatchedOption("--where")) {
             throw new ParameterException(spec.commandLine(), "--all-members and --where exclude each other; omit one");
         }
         try {
-            DeployOptions options = rollout.applyTo(DeployOptions.defaults())
+            DeployOptions options = rollout.applyTo(application.applyTo(DeployOptions.defaults(), project))
                     .withShared(shared)
                     .withUnshared(unshared)
                     .withSupersede(supersede)

@@ -103,7 +103,7 @@ public final class DeployCommand implements Runnable {
                             + " is not its 'path'; add --name to say what it is");
         }
         project.ifPresent(found -> environment = found.applyTo(spec, environment));
-        DeployOptions options = arguments.options(spec, directories::options);
+        DeployOptions options = arguments.options(spec, directories::options, project);
         DeploymentClient client = node.client().deployments().in(environment);
         arguments.execute(
                 console,

@@ -193,7 +193,20 @@ final class DeploymentText {
                 .limit(CAUSES_MAX)
                 .forEach(member -> lines.add(member.name() + ": " + cause(member)));
         lines.addAll(otherVersions(report));
+        // One log is enough, because members usually fail alike. After a rollback, only the record still has it.
+        Stream.concat(
+                        report.members().stream().map(member -> log(member.name(), member.output())),
+                        report.failures().stream().map(failure -> log(failure.member(), failure.output())))
+                .filter(log -> !log.isEmpty())
+                .findFirst()
+                .ifPresent(lines::addAll);
         return lines;
+    }
+
+    private static List<String> log(String member, List<String> output) {
+        return ProgramOutput.log(output).stream()
+                .map(line -> member + ": " + line)
+                .toList();
     }
 
     private static String waves(DeploymentReport report) {

@@ -6,12 +6,16 @@ import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigParseOptions;
 import com.typesafe.config.ConfigSyntax;
 import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
+import dev.banyan.overlay.DeployHook;
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.server.cli.options.DirectoryArguments;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +40,8 @@ record ProjectFile(Path file, Config config) {
     static final String NAME = "banyan-deploy.conf";
 
     private static final String ENVIRONMENTS = "environments";
+    private static final String HOOKS = "hooks";
+    private static final String IMAGES = "images";
     private static final List<String> OPTIONS = List.of(
             "where",
             "canary",
@@ -121,6 +127,7 @@ record ProjectFile(Path file, Config config) {
                                         .setSyntax(ConfigSyntax.CONF))
                         .resolve());
         project.name();
+        project.hooks();
         parse(project.common());
         project.environments().values().forEach(ProjectFile::parse);
         return project;
@@ -137,8 +144,57 @@ record ProjectFile(Path file, Config config) {
                 .map(key -> file.resolveSibling(config.getString(key)).normalize());
     }
 
+    /** The hooks; empty if the file does not mention them. A string is a shell command, and a list is a program with its arguments. */
+    Optional<Map<DeployHook, List<String>>> hooks() {
+        if (!config.hasPath(HOOKS)) {
+            return Optional.empty();
+        }
+        Config section = config.getConfig(HOOKS);
+        Map<DeployHook, List<String>> hooks = new EnumMap<>(DeployHook.class);
+        section.root().forEach((key, value) -> {
+            try {
+                DeployHook hook = DeployHook.ofKey(key);
+                boolean isList = value.valueType() == ConfigValueType.LIST;
+                if (!isList && section.getString(key).isBlank()) {
+                    throw new IllegalArgumentException("the command is empty; remove the key");
+                }
+                hooks.put(
+                        hook,
+                        isList
+                                ? section.getStringList(key)
+                                : List.of(
+                                        "/bin/sh", "-ec", section.getString(key).replace("\r\n", "\n")));
+                DeployOptions.defaults().withHooks(hooks);
+            } catch (IllegalArgumentException e) {
+                throw new ConfigException.BadValue(
+                        value.origin(), HOOKS + "." + key, String.valueOf(e.getMessage()), e);
+            }
+        });
+        return Optional.of(hooks);
+    }
+
+    /** The images; empty if the file does not mention them. */
+    Optional<List<String>> images() {
+        if (!config.hasPath(IMAGES)) {
+            return Optional.empty();
+        }
+        ConfigValue value = config.getValue(IMAGES);
+        try {
+            return Optional.of(ApplicationArguments.normalized(
+                    value.valueType() == ConfigValueType.LIST
+                            ? config.getStringList(IMAGES)
+                            : List.of(config.getString(IMAGES))));
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException.BadValue(value.origin(), IMAGES, String.valueOf(e.getMessage()), e);
+        }
+    }
+
     private Config common() {
-        return config.withoutPath("name").withoutPath("path").withoutPath(ENVIRONMENTS);
+        return config.withoutPath("name")
+                .withoutPath(HOOKS)
+                .withoutPath(IMAGES)
+                .withoutPath("path")
+                .withoutPath(ENVIRONMENTS);
     }
 
     private SortedMap<String, Config> environments() {
@@ -190,9 +246,18 @@ record ProjectFile(Path file, Config config) {
     private static Map<String, Object> parse(Config options) {
         Map<String, Object> values = new TreeMap<>();
         options.root().forEach((key, value) -> {
+            if (key.equals(HOOKS) || key.equals(IMAGES)) {
+                throw new ConfigException.BadValue(
+                        value.origin(),
+                        key,
+                        "they belong to the version, which a promotion carries between environments; move them to the top level, and use $BANYAN_ENVIRONMENT in hooks");
+            }
             if (!OPTIONS.contains(key)) {
                 throw new ConfigException.BadValue(
-                        value.origin(), key, "unknown option; the options are " + String.join(", ", OPTIONS));
+                        value.origin(),
+                        key,
+                        "unknown option; the options are " + String.join(", ", OPTIONS)
+                                + " and, at the top level, name, path, hooks, images and environments");
             }
             CommandLine parser = new CommandLine(CommandSpec.create())
                     .addMixin("deploy", new DeployArguments())

@@ -80,8 +80,8 @@ final class PromoteCommand implements Runnable {
         }
         String deployed = projects.name(name, spec);
         projects.find(name).ifPresent(project -> project.applyTo(spec, to));
-        DeployOptions options =
-                arguments.options(spec, () -> DirectoryOptions.defaults().withKeepVersions(keepVersions));
+        DeployOptions options = arguments.options(
+                spec, () -> DirectoryOptions.defaults().withKeepVersions(keepVersions), Optional.empty());
         DeploymentClient client = parent.client().in(to);
         arguments.execute(
                 console,

@@ -1,0 +1,45 @@
+package dev.banyan.server.admin.request;
+
+import dev.banyan.overlay.DeployHook;
+import dev.banyan.overlay.DeployOptions;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The fields for the hooks and images of a version. An absent field inherits them, and an empty list removes them. */
+public record ApplicationFields(Optional<List<Hook>> hooks, Optional<List<String>> images) {
+    /**
+     * One hook.
+     *
+     * @param name a {@link DeployHook#key}
+     * @param command the program and its arguments
+     */
+    public record Hook(String name, List<String> command) {}
+
+    static ApplicationFields of(DeployOptions options) {
+        return new ApplicationFields(
+                options.hooks()
+                        .map(all -> all.entrySet().stream()
+                                .map(hook -> new Hook(hook.getKey().key(), hook.getValue()))
+                                .toList()),
+                options.images());
+    }
+
+    /** Throws {@link IllegalArgumentException} for an invalid value. */
+    DeployOptions applyTo(DeployOptions options) {
+        DeployOptions hooked =
+                hooks.map(ApplicationFields::byHook).map(options::withHooks).orElse(options);
+        return images.map(hooked::withImages).orElse(hooked);
+    }
+
+    private static Map<DeployHook, List<String>> byHook(List<Hook> hooks) {
+        Map<DeployHook, List<String>> commands = new EnumMap<>(DeployHook.class);
+        for (Hook hook : hooks) {
+            if (commands.put(DeployHook.ofKey(hook.name()), hook.command()) != null) {
+                throw new IllegalArgumentException("the hook " + hook.name() + " is listed twice; send one command");
+            }
+        }
+        return commands;
+    }
+}

@@ -1,0 +1,188 @@
+package dev.banyan.overlay.deploy;
+
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.Follower;
+import dev.banyan.overlay.deploy.core.ImageCatalog;
+import dev.banyan.overlay.deploy.core.Ledger;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Report;
+import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.text.NameList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Decides the hooks and images of a deployment's version, and checks that its targets can use them. Methods throw {@link OverlayException} to refuse the
+ * deployment.
+ *
+ * @param survey of the targets
+ */
+record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Survey survey, ImageCatalog catalog) {
+    private static final int NAMES_MAX = 5;
+
+    private Application running() {
+        return ledger.application(survey, selector);
+    }
+
+    /** For a new build. It inherits the parts that the options omit from the running version. */
+    Application ofBuild(DeployOptions options) {
+        return checked(override(running(), options));
+    }
+
+    /** For a promotion, which keeps the tested hooks and images, and therefore cannot inherit. */
+    Application ofPromoted(Application tested, DeployOptions options) {
+        if (options.hooks().isEmpty()
+                && tested.hooks().isEmpty()
+                && !running().hooks().isEmpty()) {
+            throw lost("hooks");
+        }
+        if (options.images().isEmpty()
+                && tested.images().isEmpty()
+                && !running().images().isEmpty()) {
+            throw lost("images");
+        }
+        return checked(override(tested, options));
+    }
+
+    private OverlayException lost(String part) {
+        return new OverlayException(key + " runs a version with " + part
+                + ", and the promoted one has none; deploy it with them first, or confirm with --no-" + part);
+    }
+
+    private Application override(Application base, DeployOptions options) {
+        return new Application(
+                options.hooks().map(ApplicationCodec::byKey).orElse(base.hooks()),
+                options.images()
+                        .map(names ->
+                                names.stream().map(this::resolve).distinct().toList())
+                        .orElse(base.images()));
+    }
+
+    /** The warnings for a version that {@link #ofBuild} has chosen. */
+    List<String> notes(Application chosen, DeployOptions options) {
+        List<String> notes = new ArrayList<>();
+        if (options.hooks().isEmpty() && !chosen.hooks().isEmpty()) {
+            notes.add("keeping the hooks of the running version ("
+                    + String.join(", ", chosen.hooks().keySet())
+                    + "); the project file changes them, and --no-hooks removes them");
+        }
+        if (options.images().isEmpty() && !chosen.images().isEmpty()) {
+            notes.add("keeping the images of the running version ("
+                    + chosen.images().stream().map(Application.Image::toString).collect(Collectors.joining(", "))
+                    + "); --image changes them, and --no-images removes them");
+        }
+        List<String> dropped = running().hooks().keySet().stream()
+                .filter(hook -> !chosen.hooks().containsKey(hook))
+                .toList();
+        if (!dropped.isEmpty()) {
+            notes.add("this version drops the hooks " + String.join(", ", dropped));
+        }
+        if (!chosen.hooks().isEmpty()
+                && running().hooks().isEmpty()
+                && !ledger.stable().assignments().isEmpty()) {
+            notes.add(
+                    "the running version has no hooks, so a rollback to it runs only those that the members configure");
+        }
+        return notes;
+    }
+
+    /** A tag can point to different images on members with different labels. */
+    private Application.Image resolve(String name) {
+        int at = name.indexOf('@');
+        if (at >= 0) {
+            return new Application.Image(name.substring(0, at), name.substring(at + 1));
+        }
+        List<PushedImage> tagged = catalog.all().stream()
+                .filter(image -> image.name().equals(name))
+                .toList();
+        if (tagged.isEmpty()) {
+            throw unknown(name);
+        }
+        List<Application.Image> meant = targets().stream()
+                .flatMap(member -> tagged.stream()
+                        .filter(image -> survey.matches().test(member, image.selector()))
+                        .limit(1))
+                .map(Application.Image::of)
+                .distinct()
+                .toList();
+        if (meant.size() > 1) {
+            throw new OverlayException("cannot deploy " + key + ": " + name
+                    + " points to different images on its targets; push it to all of them, or name a digest");
+        }
+        return meant.isEmpty() ? Application.Image.of(tagged.get(0)) : meant.get(0);
+    }
+
+    private OverlayException unknown(Object image) {
+        return new OverlayException("cannot deploy " + key + ": the image " + image
+                + " has not been pushed, or has expired; 'banyan image list' shows the pushed ones");
+    }
+
+    /** Includes the silent ones, which catch up later. */
+    private List<String> targets() {
+        return Stream.concat(survey.targets().keySet().stream(), survey.silent().stream())
+                .toList();
+    }
+
+    private Application checked(Application chosen) {
+        if (chosen.equals(Application.NONE)) {
+            return chosen;
+        }
+        refuse(
+                report -> !report.is(Report.Flag.APPLICATIONS),
+                "with hooks or images while targets run an earlier release of Banyan; upgrade %s");
+        // A member with programs of its own decides when it stages the version, because its flags do not list them all.
+        boolean restarts = chosen.defines(Follower.Program.HOOK) || chosen.defines(Follower.Program.HEALTH_CHECK);
+        boolean migrates = chosen.defines(Follower.Program.BEFORE_ROLLOUT);
+        refuse(
+                report -> !report.is(Report.Flag.APPLICATION_HOOKS)
+                        && ((restarts && !report.is(Report.Flag.CHECKED))
+                                || (migrates && !report.is(Report.Flag.MIGRATES))),
+                "with its hooks: " + DeploySettings.APPLICATION_HOOKS
+                        + " does not match its name on %s; add the name there and restart the node, or select other members with --where");
+        requireImages(chosen);
+        return chosen;
+    }
+
+    private void refuse(Predicate<Report> isUnable, String reason) {
+        List<String> members = survey.targets().entrySet().stream()
+                .filter(target -> isUnable.test(target.getValue()))
+                .map(target -> target.getKey())
+                .toList();
+        if (!members.isEmpty()) {
+            throw new OverlayException(
+                    "cannot deploy " + key + " " + reason.formatted(NameList.abbreviated(members, NAMES_MAX)));
+        }
+    }
+
+    /** Checks that all images have been pushed to all targets. */
+    void requireImages(Application chosen) {
+        for (Application.Image image : chosen.images()) {
+            List<PushedImage> pushes = catalog.pushesOf(image);
+            if (pushes.isEmpty()) {
+                throw unknown(image);
+            }
+            List<String> missed = targets().stream()
+                    .filter(member ->
+                            pushes.stream().noneMatch(push -> survey.matches().test(member, push.selector())))
+                    .toList();
+            if (!missed.isEmpty()) {
+                throw new OverlayException("cannot deploy " + key + ": the image "
+                        + pushes.get(0).name() + " has not been pushed to " + NameList.abbreviated(missed, NAMES_MAX)
+                        + "; push it " + (selector.isEmpty() ? "without --where" : "with --where " + selector));
+            }
+        }
+    }
+
+    /** An image of a version that is no longer retained may have expired. */
+    static Optional<Application.Image> expired(Application application, ImageCatalog catalog) {
+        return application.images().stream()
+                .filter(image -> catalog.pushesOf(image).isEmpty())
+                .findFirst();
+    }
+}

@@ -1,0 +1,83 @@
+package dev.banyan.overlay.deploy.core;
+
+import dev.banyan.overlay.digest.FieldWriter;
+import java.nio.charset.StandardCharsets;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Locale;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/**
+ * The hooks and images that belong to a version. They are part of the signed record. The components are JSON fields on disk.
+ *
+ * @param hooks programs with their arguments, by the keys of the project file
+ * @param images in the order in which the operator has named them
+ */
+public record Application(SortedMap<String, List<String>> hooks, List<Image> images) {
+    /** A version that consists of files only. */
+    public static final Application NONE = new Application(new TreeMap<>(), List.of());
+
+    /** The key of the program whose output accompanies a failure. */
+    public static final String FAILURE_OUTPUT = "failure-output";
+
+    /** The compressed size of a digest and its separators. */
+    private static final int DIGEST_BYTES = 40;
+
+    /**
+     * A pushed image.
+     *
+     * @param digest of the manifest or index, as {@code sha256:HEX}
+     */
+    public record Image(String repository, String digest) {
+        /** The image to which a tag points. */
+        public static Image of(PushedImage pushed) {
+            return new Image(pushed.repository(), pushed.digest());
+        }
+
+        @Override
+        public String toString() {
+            return repository + "@" + digest;
+        }
+    }
+
+    public Application {
+        hooks = Collections.unmodifiableSortedMap(new TreeMap<>(hooks));
+        images = List.copyOf(images);
+    }
+
+    /** The key in {@link #hooks} of a program. */
+    public static String key(Follower.Program program) {
+        return program == Follower.Program.HOOK
+                ? "activate"
+                : program.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public boolean defines(Follower.Program program) {
+        return hooks.containsKey(key(program));
+    }
+
+    /** Writes the form that is signed, and from which version IDs are derived. It must never change. */
+    public FieldWriter write(FieldWriter out) {
+        return out.list(
+                        List.copyOf(hooks.entrySet()),
+                        (fields, hook) -> fields.text(hook.getKey()).texts(hook.getValue()))
+                .list(images, (fields, image) -> fields.text(image.repository()).text(image.digest()));
+    }
+
+    /** Estimates the space that these take in a compressed record, where repetitions are almost free. */
+    static int recordBytes(Collection<Application> all) {
+        Stream<String> texts = all.stream()
+                .flatMap(one -> Stream.concat(
+                        one.hooks.values().stream().flatMap(List::stream),
+                        one.images.stream().map(Image::repository)));
+        long digests =
+                all.stream().flatMap(one -> one.images.stream()).distinct().count();
+        return (int) digests * DIGEST_BYTES
+                + texts.distinct()
+                        .mapToInt(text -> text.getBytes(StandardCharsets.UTF_8).length)
+                        .sum();
+    }
+}
