@@ -69,7 +69,11 @@ public final class DeploymentService {
         this.commands = new OperatorCommands(context, surveys, rollouts, supply, bases);
 
         this.imageCommands = new ImageCommands(
-                imageContext, new ImageSurveys(imageContext, wiring.queries(), images::state), savings, bases);
+                imageContext,
+                new ImageSurveys(imageContext, wiring.queries(), images::state),
+                savings,
+                bases,
+                images::copyOf);
         wiring.transfers()
                 .acceptDeployed(header ->
                         followers.accept(header).or(() -> images.accept(header)).or(() -> bases.accept(header)));
@@ -145,16 +149,6 @@ public final class DeploymentService {
 
     /** The images of a repository that this member is to serve, the newest first. Does not block. */
     public List<ServedImage> servedImages(String repository) {
-        Optional<ImageFollower> follower = images.of(repository);
-        return images.selected(repository).stream()
-                .map(image -> new ServedImage(
-                        image.tag(),
-                        image.digest(),
-                        follower.flatMap(one -> one.layout(image.content())),
-                        follower.filter(one -> one.hasArrived(image.content())).isPresent(),
-                        () -> follower.filter(one -> one.isComplete(image.content()))
-                                .isPresent(),
-                        () -> follower.ifPresent(one -> one.verify(image.content()))))
-                .toList();
+        return images.served(repository);
     }
 }

@@ -4,9 +4,12 @@ import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.AuxiliaryExpiry;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Selectors;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
 import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.security.CertificateNames;
@@ -19,7 +22,9 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +47,11 @@ public final class ImageCommands {
      *
      * @param layout an OCI layout with only this image
      */
-    public record Source(String repository, String tag, String digest, Path layout) {}
+    public record Source(String repository, String tag, String digest, Path layout) {
+        private Source inOwnRepository() {
+            return new Source(AuxiliaryImages.ownerOf(repository), tag, digest, layout);
+        }
+    }
 
     /**
      * The options of a push.
@@ -70,8 +79,15 @@ public final class ImageCommands {
     private final ImageSurveys surveys;
     private final SavingsSurvey savings;
     private final PatchBases bases;
+    private final Function<PushedImage, ServedImage> copies;
 
-    ImageCommands(DeployContext context, ImageSurveys surveys, SavingsSurvey savings, PatchBases bases) {
+    ImageCommands(
+            DeployContext context,
+            ImageSurveys surveys,
+            SavingsSurvey savings,
+            PatchBases bases,
+            Function<PushedImage, ServedImage> copies) {
+        this.copies = copies;
         this.bases = bases;
         this.context = context;
         this.surveys = surveys;
@@ -83,10 +99,22 @@ public final class ImageCommands {
         return context.images().trusted();
     }
 
-    /** Copies the layouts into this node's versions, and records their tags. The members download them afterwards. */
-    public CompletableFuture<Result> push(List<Source> sources, Options options) {
+    /** This node's copy of an image of the catalog. It has those that it has pushed, and those whose target it is. */
+    public ServedImage copyOf(PushedImage image) {
+        return copies.apply(image);
+    }
+
+    /**
+     * Copies the layouts into this node's versions, and records their tags. The members download them afterwards. While a target does not serve side
+     * repositories, {@link AuxiliaryImages} are recorded in their own repository instead.
+     */
+    public CompletableFuture<Result> push(List<Source> requested, Options options) {
         return upToDate(options.selector()).thenCompose(replies -> {
             requireTargets(replies, options);
+            List<Source> sources =
+                    replies.values().stream().anyMatch(reply -> follows(reply) && !reply.servesSideRepositories())
+                            ? requested.stream().map(Source::inOwnRepository).toList()
+                            : requested;
             // Storing and recording are one task, so that no follower sees the images in between and deletes them.
             return obtainBases(sources, options.selector())
                     .thenCompose(done -> context.thread().call(Duration.ZERO, () -> record(sources, options)));
@@ -154,11 +182,12 @@ public final class ImageCommands {
                         source.digest(),
                         content.apply(source),
                         options.pin() || catalog.isPinned(source.repository(), source.tag(), selector),
-                        options.keep().orElseGet(() -> catalog.keep(source.repository(), selector))))
+                        options.keep()
+                                .orElseGet(() -> catalog.keep(AuxiliaryImages.ownerOf(source.repository()), selector))))
                 .toList();
-        List<PushedImage> expired =
-                catalog.expiredBy(added, context.neededImages().keySet());
         List<PushedImage> repeated = catalog.repeatedBy(added);
+        List<PushedImage> expired =
+                withAuxiliary(catalog.expiredBy(added, context.neededImages().keySet()), added, selector);
         context.records()
                 .writeImages(
                         context.host().group(),
@@ -166,6 +195,27 @@ public final class ImageCommands {
                         Stream.concat(expired.stream(), repeated.stream()).toList(),
                         context.host().earlierMembers());
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
+    }
+
+    /** Adds the auxiliary images that go with a change. Blocking. */
+    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, String limit) {
+        List<PushedImage> remaining = new ArrayList<>(catalog().all());
+        remaining.removeAll(catalog().repeatedBy(added));
+        remaining.addAll(added);
+        remaining.removeAll(removed);
+        ImageCatalog next = new ImageCatalog(remaining);
+        ImageCatalog gone = new ImageCatalog(removed);
+        Set<Application.Image> needed = context.neededImages().keySet();
+        AuxiliaryExpiry expiry = new AuxiliaryExpiry(
+                (image, digest) -> Optional.of(copyOf(image))
+                        .filter(copy -> copy.layout().isPresent())
+                        .map(copy -> copy.blob(digest).isPresent()),
+                image -> added.contains(image) || needed.contains(Application.Image.of(image)));
+        Stream<PushedImage> auxiliary = Stream.concat(removed.stream(), added.stream())
+                .map(image -> AuxiliaryImages.ownerOf(image.repository()))
+                .distinct()
+                .flatMap(owner -> expiry.after(next.withAuxiliary(owner), gone.withAuxiliary(owner), limit).stream());
+        return Stream.concat(removed.stream(), auxiliary).toList();
     }
 
     private Content store(Source image) {
@@ -187,10 +237,20 @@ public final class ImageCommands {
 
     /** Removes the images that {@link ImageCatalog#named} returns. Completes when the members that respond no longer serve them. */
     public CompletableFuture<List<PushedImage>> remove(String repository, String reference) {
+        return remove(repository, reference, "");
+    }
+
+    /** As {@link #remove(String, String)}, for only the images whose selector implies {@code limit}. */
+    public CompletableFuture<List<PushedImage>> remove(String repository, String reference, String limit) {
         return upToDate("")
-                .thenCompose(replies -> requireAuthorised(catalog().named(repository, reference), replies))
-                .thenCompose(images -> context.thread().call(Duration.ZERO, () -> {
-                    requireUnneeded(images);
+                .thenCompose(replies -> requireAuthorised(
+                        catalog().named(repository, reference).stream()
+                                .filter(image -> Selectors.implies(image.selector(), limit))
+                                .toList(),
+                        replies))
+                .thenCompose(named -> context.thread().call(Duration.ZERO, () -> {
+                    requireUnneeded(named);
+                    List<PushedImage> images = withAuxiliary(named, List.of(), limit);
                     context.records()
                             .writeImages(
                                     context.host().group(),

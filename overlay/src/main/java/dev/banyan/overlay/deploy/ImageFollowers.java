@@ -131,8 +131,33 @@ final class ImageFollowers {
 
     /** The images of a repository that this member is to serve, the newest first. */
     List<PushedImage> selected(String repository) {
+        return selected(context.images().followed().of(repository));
+    }
+
+    /** As {@link #selected(String)}, with the auxiliary images of the repository. */
+    List<PushedImage> selectedWithAuxiliary(String repository) {
+        return selected(context.images().followed().withAuxiliary(repository));
+    }
+
+    List<ServedImage> served(String repository) {
+        return selectedWithAuxiliary(repository).stream().map(this::copyOf).toList();
+    }
+
+    /** This member's copy of an image, which it may lack. */
+    ServedImage copyOf(PushedImage image) {
+        Optional<ImageFollower> follower = of(image.repository());
+        return new ServedImage(
+                image.tag(),
+                image.digest(),
+                follower.flatMap(one -> one.layout(image.content())),
+                follower.filter(one -> one.hasArrived(image.content())).isPresent(),
+                () -> follower.filter(one -> one.isComplete(image.content())).isPresent(),
+                () -> follower.ifPresent(one -> one.verify(image.content())));
+    }
+
+    private List<PushedImage> selected(List<PushedImage> images) {
         Map<String, String> labels = context.host().labels();
-        return context.images().followed().of(repository).stream()
+        return images.stream()
                 .filter(image -> canServe() && DeployContext.matches(image.selector(), labels))
                 .toList();
     }

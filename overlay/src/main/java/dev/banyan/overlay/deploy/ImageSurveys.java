@@ -27,8 +27,13 @@ final class ImageSurveys {
         }
     }
 
-    /** @param revision the author's {@link ImageRecords#revision} on the member */
-    record Reply(ImageState state, long revision) {}
+    /**
+     * A member's response.
+     *
+     * @param revision the author's {@link ImageRecords#revision} on the member
+     * @param servesSideRepositories false for 0.2.0, which only stores them
+     */
+    record Reply(ImageState state, long revision, boolean servesSideRepositories) {}
 
     private static final TopicCodec<Probe> PROBE = DeployMessages.codec(
             (out, probe) -> out.text(probe.author())
@@ -40,8 +45,12 @@ final class ImageSurveys {
     private static final TopicCodec<Reply> REPLY = DeployMessages.codec(
             (out, reply) -> out.text(reply.state().kind().name())
                     .text(reply.state().detail())
-                    .number(reply.revision()),
-            in -> new Reply(new ImageState(ImageState.Kind.valueOf(in.text()), in.text()), in.number()));
+                    .number(reply.revision())
+                    .flag(reply.servesSideRepositories()),
+            in -> new Reply(
+                    new ImageState(ImageState.Kind.valueOf(in.text()), in.text()),
+                    in.number(),
+                    in.hasMore() && in.flag()));
 
     private final DeployContext context;
     private final Questions<Probe, Reply> query;
@@ -51,7 +60,8 @@ final class ImageSurveys {
         this.query = queries.reserved(QueryService.RESERVED + "image-report", PROBE, REPLY);
         query.answer(probe -> new Reply(
                 responder.apply(probe),
-                context.records().images().revision(context.host().group(), probe.author())));
+                context.records().images().revision(context.host().group(), probe.author()),
+                true));
     }
 
     /** Returns the replies by member, including those that stand for targets that have not responded. */
@@ -67,7 +77,7 @@ final class ImageSurveys {
                 .filter(member -> context.records().revokedAt(member).isEmpty()
                         && DeployContext.matches(
                                 probe.selector(), context.host().labelsOf(member)))
-                .forEach(member -> replies.putIfAbsent(member, new Reply(state, 0)));
+                .forEach(member -> replies.putIfAbsent(member, new Reply(state, 0, false)));
         assume.accept(result.failures().keySet(), ImageState.of(ImageState.Kind.SILENT));
         assume.accept(
                 result.answers().without(), new ImageState(ImageState.Kind.REFUSED, MemberSurveys.EARLIER_RELEASE));

@@ -55,7 +55,7 @@ final class NeededImages {
                     Inspection.Presence.BLOCKED,
                     name + " needs a standalone node with banyan.mirror.port; set it there"));
         }
-        PushedImage pushed = followers.selected(image.repository()).stream()
+        PushedImage pushed = followers.selectedWithAuxiliary(image.repository()).stream()
                 .filter(one -> one.digest().equals(image.digest()))
                 .findFirst()
                 .orElse(null);

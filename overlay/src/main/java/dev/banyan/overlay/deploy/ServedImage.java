@@ -1,5 +1,7 @@
 package dev.banyan.overlay.deploy;
 
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
@@ -18,4 +20,11 @@ public record ServedImage(
         Optional<Path> layout,
         boolean hasArrived,
         BooleanSupplier isComplete,
-        Runnable verify) {}
+        Runnable verify) {
+    /** The file of a blob or manifest, if the member's copy has one. Its content is not verified. Blocking. */
+    public Optional<Path> blob(String blobDigest) {
+        return layout.filter(any -> blobDigest.matches("sha256:[0-9a-f]{64}"))
+                .map(directory -> directory.resolve("blobs").resolve(blobDigest.replace(':', '/')))
+                .filter(file -> Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS));
+    }
+}

@@ -461,7 +461,7 @@ class PackageDirectionTest {
                         "server.mirror.oci",
                         "server.mirror.setup",
                         "server.http",
-                        "overlay.deploy"),
+                        "overlay.deploy.."),
                 Part.of(
                         "server.mirror.registry",
                         "server.mirror.common",
@@ -498,6 +498,7 @@ class PackageDirectionTest {
                         "server.mirror.pushed"),
                 Part.of(
                         "server.cli.image",
+                        "server.image",
                         "overlay",
                         "overlay.deploy.core",
                         "server.admin.json",

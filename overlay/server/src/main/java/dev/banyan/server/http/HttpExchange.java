@@ -33,7 +33,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.regex.Pattern;
 
 /** One request and its response. Writes block while the client does not read. Used by the handler's thread only. */
-public final class HttpExchange {
+public final class HttpExchange implements Exchange {
     /** The length of a body that is not known in advance. */
     public static final long UNKNOWN_LENGTH = -1;
 
@@ -72,17 +72,17 @@ public final class HttpExchange {
         return request.method().name();
     }
 
-    /** Whether the method is HEAD, so that the response has no body. */
+    @Override
     public boolean isHead() {
         return request.method().equals(HttpMethod.HEAD);
     }
 
-    /** The request target. It always has a path. */
+    @Override
     public URI uri() {
         return uri;
     }
 
-    /** The first request header field with this name. */
+    @Override
     public Optional<String> header(String name) {
         return Optional.ofNullable(request.headers().get(name));
     }
@@ -102,7 +102,7 @@ public final class HttpExchange {
         return request.headers().names();
     }
 
-    /** The response header, which can be changed until {@link #respond}. The server adds the framing fields. */
+    @Override
     public HttpHeaders responseHeaders() {
         return response.headers();
     }
@@ -112,7 +112,7 @@ public final class HttpExchange {
         return disconnected;
     }
 
-    /** Whether the status has been sent. From then on a failure can be reported only by aborting. */
+    @Override
     public boolean isCommitted() {
         return isCommitted;
     }
@@ -123,6 +123,7 @@ public final class HttpExchange {
      * @param bodyBytes the length of the body (for HEAD: of the body of a GET), or {@link #UNKNOWN_LENGTH}
      * @throws IOException if the client has disconnected
      */
+    @Override
     public void respond(int status, long bodyBytes) throws IOException {
         commit(status, bodyBytes);
         send(response);
@@ -162,7 +163,7 @@ public final class HttpExchange {
         }
     }
 
-    /** Sends a response whose body is in memory. */
+    @Override
     public void respond(int status, byte[] body) throws IOException {
         respond(status, body.length, body, body.length);
     }
@@ -172,6 +173,7 @@ public final class HttpExchange {
      *
      * @throws IOException if the client has disconnected or stopped reading, or the body exceeds its announced length
      */
+    @Override
     public void write(byte[] bytes, int length) throws IOException {
         if (!isCommitted) {
             throw new IllegalStateException("the status has not been sent");

@@ -3,6 +3,7 @@ package dev.banyan.server.image;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.ImageState;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.storage.DiskBudget;
@@ -138,8 +139,8 @@ public final class NodeImages implements ImageBackend {
     private static List<ImageLine> lines(List<PushedImage> images, ImageCatalog catalog) {
         return images.stream()
                 .map(image -> new ImageLine(
-                        image.repository(),
-                        image.tag(),
+                        AuxiliaryImages.ownerOf(image.repository()),
+                        AuxiliaryImages.isGenerated(image.tag()) ? "" : image.tag(),
                         image.digest(),
                         image.content().streamBytes(),
                         image.selector(),

@@ -34,7 +34,7 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
     public record Image(String repository, String digest) {
         /** The image to which a tag points. */
         public static Image of(PushedImage pushed) {
-            return new Image(pushed.repository(), pushed.digest());
+            return new Image(AuxiliaryImages.ownerOf(pushed.repository()), pushed.digest());
         }
 
         @Override

@@ -43,13 +43,24 @@ public final class ImageCatalog {
         return repositories.getOrDefault(repository, List.of());
     }
 
+    /** As {@link #of}, with the {@link AuxiliaryImages} in its side repositories. */
+    public List<PushedImage> withAuxiliary(String repository) {
+        String prefix = repository + AuxiliaryImages.SEPARATOR;
+        return Stream.concat(
+                        of(repository).stream(),
+                        repositories.subMap(prefix, prefix + Character.MAX_VALUE).values().stream()
+                                .flatMap(List::stream))
+                .sorted(PushedImage.ORDER)
+                .toList();
+    }
+
     public List<PushedImage> ofPush(long id) {
         return all().stream().filter(image -> image.push().id() == id).toList();
     }
 
     /** The tags and pushes with the digest of an image, the newest first. */
     public List<PushedImage> pushesOf(Application.Image image) {
-        return of(image.repository()).stream()
+        return withAuxiliary(image.repository()).stream()
                 .filter(one -> one.digest().equals(image.digest()))
                 .toList();
     }
@@ -129,8 +140,9 @@ public final class ImageCatalog {
     }
 
     private Stream<PushedImage> surplus(PushedImage newest) {
-        List<PushedImage> series =
-                series(newest.repository(), newest.selector()).toList();
+        List<PushedImage> series = series(newest.repository(), newest.selector())
+                .filter(image -> !AuxiliaryImages.isAuxiliary(image.tag()))
+                .toList();
         List<PushedImage.Push> kept = series.stream()
                 .map(PushedImage::push)
                 .distinct()
@@ -156,14 +168,14 @@ public final class ImageCatalog {
      * @param reference a tag or a digest; empty for the whole repository
      */
     public List<PushedImage> named(String repository, String reference) {
-        List<PushedImage> named = of(repository).stream()
+        List<PushedImage> named = withAuxiliary(repository).stream()
                 .filter(image -> reference.isEmpty()
                         || image.tag().equals(reference)
                         || image.digest().equals(reference))
                 .toList();
         List<PushedImage> tagged =
                 named.stream().filter(image -> !isReplaced(image)).toList();
-        return of(repository).stream()
+        return withAuxiliary(repository).stream()
                 .filter(image -> named.contains(image) || tagged.stream().anyMatch(one -> one.replaces(image)))
                 .toList();
     }

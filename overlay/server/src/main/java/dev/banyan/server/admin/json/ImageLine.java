@@ -3,6 +3,7 @@ package dev.banyan.server.admin.json;
 /**
  * One tag of one push.
  *
+ * @param tag empty for a manifest that was pushed by digest
  * @param replaced whether the tag has been pushed again, so that this image is available only by digest
  * @param push the ID of the push
  */

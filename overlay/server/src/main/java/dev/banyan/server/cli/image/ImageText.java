@@ -19,7 +19,8 @@ final class ImageText {
     private ImageText() {}
 
     static String name(ImageLine image) {
-        return image.repository() + (image.replaced() ? "" : ":" + image.tag()) + "@" + image.digest();
+        return image.repository() + (image.replaced() || image.tag().isEmpty() ? "" : ":" + image.tag()) + "@"
+                + image.digest();
     }
 
     /** A clause that names the selector of the push; empty if it targets all members. */
@@ -41,7 +42,7 @@ final class ImageText {
         for (ImageLine image : images) {
             table.row(List.of(
                     image.repository(),
-                    image.replaced() ? "(was " + image.tag() + ")" : image.tag() + (image.pinned() ? " (pinned)" : ""),
+                    tag(image),
                     image.digest().substring(0, DIGEST_CHARS),
                     Format.bytes(image.bytes()),
                     image.selector().isEmpty() ? "all" : image.selector(),
@@ -49,6 +50,13 @@ final class ImageText {
                     image.author()));
         }
         return table.lines(width);
+    }
+
+    private static String tag(ImageLine image) {
+        if (image.tag().isEmpty()) {
+            return "(none)";
+        }
+        return image.replaced() ? "(was " + image.tag() + ")" : image.tag() + (image.pinned() ? " (pinned)" : "");
     }
 
     /** One line for each state and cause. */

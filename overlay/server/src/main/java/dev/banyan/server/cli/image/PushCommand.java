@@ -13,6 +13,7 @@ import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.options.TargetOptions;
 import dev.banyan.server.cli.text.Format;
 import dev.banyan.server.cli.transfer.SavingsText;
+import dev.banyan.server.image.PushProgress;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -5,6 +5,9 @@ import dev.banyan.overlay.fetch.origin.core.ResponseHead;
 /** The HTTP status codes that the mirror sends or acts on. */
 public final class Status {
     public static final int OK = 200;
+    public static final int CREATED = 201;
+    public static final int ACCEPTED = 202;
+    public static final int NO_CONTENT = 204;
     public static final int PARTIAL_CONTENT = 206;
     public static final int NOT_MODIFIED = 304;
     public static final int TEMPORARY_REDIRECT = 307;
@@ -13,11 +16,14 @@ public final class Status {
     public static final int FORBIDDEN = 403;
     public static final int NOT_FOUND = 404;
     public static final int METHOD_NOT_ALLOWED = 405;
+    public static final int REQUEST_TIMEOUT = 408;
+    public static final int CONFLICT = 409;
     public static final int GONE = 410;
     public static final int PRECONDITION_FAILED = 412;
     public static final int CONTENT_TOO_LARGE = 413;
     public static final int RANGE_NOT_SATISFIABLE = 416;
     public static final int TOO_MANY_REQUESTS = 429;
+    public static final int INTERNAL_SERVER_ERROR = 500;
     public static final int NOT_IMPLEMENTED = 501;
     public static final int BAD_GATEWAY = 502;
     public static final int SERVICE_UNAVAILABLE = 503;

@@ -3,7 +3,7 @@ package dev.banyan.server.mirror.oci;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import dev.banyan.overlay.fetch.origin.OriginException;
-import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.Status;
 import java.io.IOException;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class ErrorResponse {
     private ErrorResponse() {}
 
     /** Reports a failed request to the registry: with its status, its delay and its own challenges, or as 503 if there was no error status. */
-    public static void send(HttpExchange exchange, OriginException failure, String message) throws IOException {
+    public static void send(Exchange exchange, OriginException failure, String message) throws IOException {
         if (failure.location().isEmpty()) {
             exchange.responseHeaders().set("WWW-Authenticate", failure.challenges());
         }
@@ -34,7 +34,7 @@ public final class ErrorResponse {
     }
 
     /** Sends an error with the usual code for its status. */
-    public static void send(HttpExchange exchange, int status, String message) throws IOException {
+    public static void send(Exchange exchange, int status, String message) throws IOException {
         boolean isManifest = exchange.uri().getPath().matches(".*/" + RegistryPath.MANIFESTS + "/[^/]*");
         String missing = isManifest ? "MANIFEST_UNKNOWN" : "BLOB_UNKNOWN";
         send(exchange, status, status == Status.NOT_FOUND ? missing : CODES.getOrDefault(status, "UNKNOWN"), message);
@@ -45,7 +45,7 @@ public final class ErrorResponse {
      *
      * @throws IOException if another response has already begun, which must then be aborted
      */
-    public static void send(HttpExchange exchange, int status, String code, String message) throws IOException {
+    public static void send(Exchange exchange, int status, String code, String message) throws IOException {
         if (exchange.isCommitted()) {
             throw new IOException(message);
         }

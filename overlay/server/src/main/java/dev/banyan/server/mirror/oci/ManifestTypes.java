@@ -9,10 +9,16 @@ public final class ManifestTypes {
     /** The manifest of one platform. */
     public static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
 
+    /** A list of manifests. */
+    public static final String OCI_INDEX = "application/vnd.oci.image.index.v1+json";
+
+    /** The size up to which the specification expects clients and registries to support manifests. */
+    public static final int BYTES_MAX = 4 << 20;
+
     private static final List<String> MANIFESTS =
             List.of(OCI_MANIFEST, "application/vnd.docker.distribution.manifest.v2+json");
-    private static final List<String> INDEXES = List.of(
-            "application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.list.v2+json");
+    private static final List<String> INDEXES =
+            List.of(OCI_INDEX, "application/vnd.docker.distribution.manifest.list.v2+json");
 
     private ManifestTypes() {}
 

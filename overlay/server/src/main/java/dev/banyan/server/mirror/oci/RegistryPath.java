@@ -14,6 +14,8 @@ import java.util.regex.Pattern;
 public record RegistryPath(String name, String kind, String reference) {
     public static final String MANIFESTS = "manifests";
     public static final String BLOBS = "blobs";
+    public static final String TAGS = "tags";
+    public static final String REFERRERS = "referrers";
 
     /** Anchored at the end, since a repository name may itself contain {@code blobs} or {@code manifests}. */
     private static final Pattern FORM;

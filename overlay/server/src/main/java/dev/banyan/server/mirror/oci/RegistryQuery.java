@@ -1,6 +1,6 @@
 package dev.banyan.server.mirror.oci;
 
-import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.http.Exchange;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
@@ -14,12 +14,12 @@ public final class RegistryQuery {
     private RegistryQuery() {}
 
     /** Returns the registry that the client names. */
-    public static Optional<String> namespace(HttpExchange exchange) {
+    public static Optional<String> namespace(Exchange exchange) {
         return value(exchange, "ns");
     }
 
     /** Returns the first value of a parameter, decoded. */
-    public static Optional<String> value(HttpExchange exchange, String name) {
+    public static Optional<String> value(Exchange exchange, String name) {
         return parameters(exchange)
                 .filter(parameter -> parameter.startsWith(name + "="))
                 .map(parameter -> URLDecoder.decode(parameter.substring(name.length() + 1), StandardCharsets.UTF_8))
@@ -27,13 +27,13 @@ public final class RegistryQuery {
     }
 
     /** Returns the other parameters, still encoded; empty if there are none. */
-    public static String withoutNamespace(HttpExchange exchange) {
+    public static String withoutNamespace(Exchange exchange) {
         return parameters(exchange)
                 .filter(parameter -> !parameter.startsWith(NAMESPACE))
                 .collect(Collectors.joining("&"));
     }
 
-    private static Stream<String> parameters(HttpExchange exchange) {
+    private static Stream<String> parameters(Exchange exchange) {
         return Stream.ofNullable(exchange.uri().getRawQuery()).flatMap(query -> Stream.of(query.split("&")));
     }
 }

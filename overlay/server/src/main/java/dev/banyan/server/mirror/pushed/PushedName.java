@@ -1,5 +1,6 @@
 package dev.banyan.server.mirror.pushed;
 
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.server.mirror.oci.ImageName;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import java.util.regex.Pattern;
@@ -30,10 +31,20 @@ public record PushedName(String repository, String reference) {
     /** The same for a name that must not have a digest. */
     public static PushedName parseTag(String text) {
         PushedName name = parse(text);
-        if (!TAG.matcher(name.reference()).matches()) {
+        if (!isTag(name.reference())) {
             throw new IllegalArgumentException("'" + text + "' has no valid tag; write it as team/app:1.2");
         }
         return name;
+    }
+
+    /** The repository that a request to a node means by a name. */
+    public static String repositoryOf(String path) {
+        return repositoryOf("localhost", path);
+    }
+
+    /** Whether a reference is a tag that users may push. */
+    public static boolean isTag(String reference) {
+        return TAG.matcher(reference).matches() && !AuxiliaryImages.isGenerated(reference);
     }
 
     static String repositoryOf(String registry, String path) {

@@ -2,8 +2,9 @@ package dev.banyan.server.mirror.pushed;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.digest.Sha256;
-import dev.banyan.server.http.HttpExchange;
+import dev.banyan.server.http.Exchange;
 import dev.banyan.server.mirror.common.ByteRange;
 import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.oci.ErrorResponse;
@@ -13,9 +14,9 @@ import dev.banyan.server.mirror.oci.RegistryQuery;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.security.MessageDigest;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -27,19 +28,22 @@ import java.util.function.Predicate;
  *
  * @param images the newest first
  */
-record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> images) {
-    static final String TAGS = "tags";
-
+public record PushedPull(Exchange exchange, RegistryPath path, List<ServedImage> images) {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final int MANIFEST_BYTES_MAX = 4 << 20;
+    private static final Comparator<String> TAG_ORDER =
+            String.CASE_INSENSITIVE_ORDER.thenComparing(Comparator.naturalOrder());
     private static final int BUFFER_BYTES = 64 * 1024;
 
     /** Returns false if nothing was sent, because no image has what is requested. */
-    boolean serve() throws IOException {
+    public boolean serve() throws IOException {
         return switch (path.kind()) {
             case RegistryPath.MANIFESTS -> content() || pending();
             case RegistryPath.BLOBS -> path.hasDigest() && content();
-            case TAGS -> tags();
+            case RegistryPath.TAGS -> tags();
+            case RegistryPath.REFERRERS -> {
+                new PushedReferrers(exchange, path, images).serve();
+                yield true;
+            }
             default -> false;
         };
     }
@@ -62,17 +66,17 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
         for (ServedImage image : images) {
             if (image.layout().isPresent() && (path.hasDigest() || isNamed(image))) {
                 String digest = path.hasDigest() ? path.reference().toLowerCase(Locale.ROOT) : image.digest();
-                Path file = image.layout().get().resolve("blobs").resolve(digest.replace(':', '/'));
-                if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
+                Path file = image.blob(digest).orElse(null);
+                if (file != null) {
                     if (isNamed(image) && !image.isComplete().getAsBoolean()) {
-                        return damaged(image);
+                        return damaged(image.verify());
                     }
                     return path.kind().equals(RegistryPath.BLOBS)
-                            ? blob(image, digest, file)
+                            ? serveBlob(file, image.verify())
                             : manifest(image, digest, file);
                 }
                 if (isNamed(image)) {
-                    return damaged(image);
+                    return damaged(image.verify());
                 }
             }
             // A copy that is being repaired must not send the tag back to an earlier image.
@@ -87,8 +91,8 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
         return images.stream().anyMatch(this::isNamed) && unavailable("the image is on its way to this member");
     }
 
-    private boolean damaged(ServedImage image) throws IOException {
-        image.verify().run();
+    private boolean damaged(Runnable repair) throws IOException {
+        repair.run();
         return unavailable("this member's copy of the image is damaged, and is being replaced");
     }
 
@@ -98,12 +102,12 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
     }
 
     private boolean manifest(ServedImage image, String digest, Path file) throws IOException {
-        if (Files.size(file) > MANIFEST_BYTES_MAX) {
-            return isNamed(image) && damaged(image);
+        if (Files.size(file) > ManifestTypes.BYTES_MAX) {
+            return isNamed(image) && damaged(image.verify());
         }
         byte[] body = Files.readAllBytes(file);
         if (!Sha256.of(body).equals(digest)) {
-            return damaged(image);
+            return damaged(image.verify());
         }
         Optional<String> type = typeOf(body);
         if (type.isPresent()) {
@@ -121,10 +125,16 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
         }
     }
 
-    private boolean blob(ServedImage image, String digest, Path file) throws IOException {
+    /**
+     * Serves a file as the requested blob, and returns true.
+     *
+     * @param repair is run if the file does not have the requested digest
+     */
+    public boolean serveBlob(Path file, Runnable repair) throws IOException {
+        String digest = path.reference().toLowerCase(Locale.ROOT);
         long blobBytes = Files.size(file);
         if (blobBytes == 0 && !digest.equals(Sha256.of(new byte[0]))) {
-            return damaged(image);
+            return damaged(repair);
         }
         Optional<ByteRange> requested = exchange.header("Range").flatMap(header -> ByteRange.parse(header, blobBytes));
         ByteRange range = requested.orElseGet(() -> new ByteRange(0, blobBytes));
@@ -142,7 +152,7 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
             exchange.respond(requested.isPresent() ? Status.PARTIAL_CONTENT : Status.OK, range.bytes());
             return exchange.isHead()
                     || copy(in, range.bytes(), sent -> range.bytes() < blobBytes || sent.equals(digest))
-                    || damaged(image);
+                    || damaged(repair);
         }
     }
 
@@ -175,8 +185,8 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
         List<String> rest = images.stream()
                 .map(ServedImage::tag)
                 .distinct()
-                .filter(tag -> tag.compareTo(last) > 0)
-                .sorted()
+                .filter(tag -> !AuxiliaryImages.isGenerated(tag) && TAG_ORDER.compare(tag, last) > 0)
+                .sorted(TAG_ORDER)
                 .toList();
         List<String> tags = rest.subList(
                 0, Math.min(rest.size(), count.map(Integer::parseInt).orElse(rest.size())));
@@ -188,7 +198,7 @@ record PushedPull(HttpExchange exchange, RegistryPath path, List<ServedImage> im
                                     + ">; rel=\"next\"");
         }
         exchange.responseHeaders().set("Content-Type", "application/json");
-        exchange.respond(Status.OK, JSON.writeValueAsBytes(Map.of("name", path.name(), TAGS, tags)));
+        exchange.respond(Status.OK, JSON.writeValueAsBytes(Map.of("name", path.name(), "tags", tags)));
         return true;
     }
 }

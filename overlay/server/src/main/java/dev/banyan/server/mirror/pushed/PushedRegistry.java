@@ -38,7 +38,7 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
         if (registry.isPresent()) {
             return path.isPresent()
                     && isOverridden(registry.get(), path.get())
-                    && pull(exchange, registry.get(), path.get()).serve();
+                    && override(pull(exchange, registry.get(), path.get()));
         }
         exchange.responseHeaders().set("Docker-Distribution-Api-Version", "registry/2.0");
         if (path.isPresent()
@@ -68,6 +68,13 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
         return path.isPresent();
     }
 
+    /** An empty list of referrers would hide those of the registry. */
+    private static boolean override(PushedPull pull) throws IOException {
+        return (!pull.path().kind().equals(RegistryPath.REFERRERS)
+                        || new PushedReferrers(pull.exchange(), pull.path(), pull.images()).exist())
+                && pull.serve();
+    }
+
     /** Docker sends the same request to a mirror of Docker Hub as to a registry, so only the name or its configuration can tell. */
     private boolean mayMeanDockerHub(HttpExchange exchange, RegistryPath path) {
         if (!exchange.header("User-Agent").orElse("").startsWith("docker/")
@@ -87,7 +94,7 @@ public record PushedRegistry(MirrorSettings settings, Function<String, List<Serv
 
     /** A list of only the pushed tags would hide those of the registry. */
     private boolean isOverridden(String registry, RegistryPath path) {
-        return !path.kind().equals(PushedPull.TAGS)
+        return !path.kind().equals(RegistryPath.TAGS)
                 && settings.pushedNames().stream()
                         .anyMatch(prefix -> (registry + "/" + path.name() + "/").startsWith(prefix + "/"));
     }

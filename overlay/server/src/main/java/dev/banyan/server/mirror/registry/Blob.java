@@ -79,7 +79,7 @@ record Blob(Pull pull, RegistryPath path) implements Resource {
         Optional<ByteRange> asked = exchange().header("Range").flatMap(text -> ByteRange.parse(text, content.bytes()));
         if (asked.isPresent() && !asked.get().isSatisfiable()) {
             if (!onlyCached && content.available() < content.bytes()) {
-                // Until the download is verified, the length is only what the registry said to HEAD.
+                // Until the download is verified, the length is only that of the registry's response to HEAD.
                 return false;
             }
             exchange().responseHeaders().set("Content-Range", asked.get().response(content.bytes()));

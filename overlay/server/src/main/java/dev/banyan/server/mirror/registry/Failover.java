@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Serves one request so that a pull that works without the mirror also works with it. That matters most for podman and CRI-O, which ask
- * nobody else for blobs once they have the manifest. In order:
+ * no other host for blobs once they have the manifest. In order:
  *
  * <ol>
  *   <li>the content from the group, after the registry has authorized the client;

@@ -14,6 +14,7 @@ import dev.banyan.server.mirror.common.Status;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.config.Registry;
 import dev.banyan.server.mirror.oci.ImageName;
+import dev.banyan.server.mirror.oci.ManifestTypes;
 import dev.banyan.server.mirror.oci.Platform;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import java.io.IOException;
@@ -141,9 +142,10 @@ public final class ImageRegistry {
                 throw new OverlayException("the registry returned status " + answer.status() + " for " + image
                         + (Status.isOutage(answer.status()) ? "; try again later" : "; check the name and the tag"));
             }
-            byte[] body = answer.body().readNBytes(Manifest.BYTES_MAX + 1);
-            if (body.length > Manifest.BYTES_MAX) {
-                throw new OverlayException(image + " has a manifest of more than " + Manifest.BYTES_MAX + " bytes");
+            byte[] body = answer.body().readNBytes(ManifestTypes.BYTES_MAX + 1);
+            if (body.length > ManifestTypes.BYTES_MAX) {
+                throw new OverlayException(
+                        image + " has a manifest of more than " + ManifestTypes.BYTES_MAX + " bytes");
             }
             String digest = Sha256.of(body);
             if (path.hasDigest() && !digest.equalsIgnoreCase(path.reference())) {

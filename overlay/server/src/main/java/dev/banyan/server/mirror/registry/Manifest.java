@@ -8,6 +8,7 @@ import dev.banyan.overlay.fetch.origin.OriginAnswer;
 import dev.banyan.server.mirror.common.MirroredHeaders;
 import dev.banyan.server.mirror.common.Relay;
 import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.ManifestTypes;
 import dev.banyan.server.mirror.oci.RegistryPath;
 import dev.banyan.server.mirror.oci.RegistryQuery;
 import java.io.IOException;
@@ -18,9 +19,6 @@ import java.util.stream.Stream;
 
 /** A manifest. A HEAD request, which Docker Hub does not count as a pull, resolves it to a digest; the group delivers the bytes. */
 record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
-    /** The size up to which the specification expects clients and registries to support manifests. */
-    static final int BYTES_MAX = 4 << 20;
-
     private static final ObjectMapper JSON = JsonMapper.builder().build();
 
     @Override
@@ -67,7 +65,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     private boolean hasOnlyPublicBlobs(Tags.Resolution resolution) throws IOException {
         JsonNode manifest;
         try (InputStream stream = pull.fetch(byDigest(resolution.digest()), true).stream(0)) {
-            manifest = JSON.readTree(stream.readNBytes(BYTES_MAX));
+            manifest = JSON.readTree(stream.readNBytes(ManifestTypes.BYTES_MAX));
         } catch (IOException e) {
             throw new GroupException(e);
         }
@@ -106,7 +104,7 @@ record Manifest(Pull pull, RegistryPath path, Tags tags) implements Resource {
     /** Reads the whole manifest first, so that a failure, such as a digest that does not match, can still be answered otherwise. */
     private boolean send(Tags.Resolution resolution, boolean onlyCached) throws IOException {
         FetchedContent content = pull.fetch(byDigest(resolution.digest()), onlyCached);
-        if (content.bytes() > BYTES_MAX) {
+        if (content.bytes() > ManifestTypes.BYTES_MAX) {
             return false;
         }
         byte[] body;

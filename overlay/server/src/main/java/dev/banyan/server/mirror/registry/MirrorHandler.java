@@ -56,7 +56,7 @@ final class MirrorHandler implements HttpHandler {
                     exchange,
                     Status.METHOD_NOT_ALLOWED,
                     "UNSUPPORTED",
-                    "the mirror is read-only; push to the registry, or use 'banyan image push'");
+                    "the mirror is read-only; push to the registry or to a node's remote port, or use 'banyan image push'");
         } else if (!Loopback.isHostOf(exchange)) {
             ErrorResponse.send(exchange, Status.FORBIDDEN, "DENIED", "address the mirror as 127.0.0.1 or localhost");
         } else if (Loopback.isFromNode(exchange)) {

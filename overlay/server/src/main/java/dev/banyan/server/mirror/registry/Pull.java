@@ -26,7 +26,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * One request of a client, and the blocking calls to the registry and the group on its behalf. They carry this client's credentials and no
+ * One request for a mirrored registry, and the blocking calls to the registry and the group on its behalf. They carry its client's credentials and no
  * others, and end when the client disconnects. Used by the handler's thread only.
  */
 final class Pull {

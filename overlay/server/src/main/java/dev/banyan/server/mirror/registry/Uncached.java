@@ -9,7 +9,7 @@ import java.net.URI;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A resource that is always relayed: a list of tags or referrers, or a blob whose digest is not SHA-256. */
+/** A resource of a mirrored registry that is always relayed: a list of tags or referrers, or a blob whose digest is not SHA-256. */
 record Uncached(Pull pull, RegistryPath path) implements Resource {
     @Override
     public URI uri() {

@@ -1,7 +1,6 @@
-package dev.banyan.server.cli.image;
+package dev.banyan.server.image;
 
 import dev.banyan.server.admin.json.PushReport;
-import dev.banyan.server.cli.text.Format;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -13,7 +12,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** Decides from the members' states when a push has ended, and how. A pure state machine; not thread-safe. */
-final class PushProgress {
+public final class PushProgress {
     /** How long a member may be silent or lack the record. */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -22,7 +21,7 @@ final class PushProgress {
     private final Set<String> responded = new HashSet<>();
 
     /** Takes the result of a survey. */
-    void update(long nowNanos, List<PushReport.Member> reported) {
+    public void update(long nowNanos, List<PushReport.Member> reported) {
         Map<String, PushReport.Member> next = new TreeMap<>();
         members.keySet().forEach(name -> next.put(name, new PushReport.Member(name, "OFFLINE", "")));
         reported.forEach(member -> next.put(member.name(), member));
@@ -62,29 +61,29 @@ final class PushProgress {
         return members.values().stream().filter(member -> is(member, states)).count();
     }
 
-    List<PushReport.Member> members() {
+    public List<PushReport.Member> members() {
         return List.copyOf(members.values());
     }
 
     /** Whether this member has the image and no other does. Certificates ignore the case of names. */
-    boolean isOnlyOn(String name) {
+    public boolean isOnlyOn(String name) {
         return count("READY") == 1
                 && members.values().stream()
                         .anyMatch(member -> is(member, "READY") && member.name().equalsIgnoreCase(name));
     }
 
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return count("READY", "FAILED", "REFUSED", "OFFLINE") == members.size();
     }
 
     /** The reason why the push has not succeeded so far. */
-    Optional<String> failure(int maxFailures) {
+    public Optional<String> failure(int maxFailures) {
         long failed = count("FAILED", "REFUSED");
         if (!hasEnded()) {
             return Optional.of("timed out before all members had the image");
         }
         if (failed > maxFailures) {
-            return Optional.of("the push has failed on " + Format.count(failed, "member", "members"));
+            return Optional.of("the push has failed on " + failed + (failed == 1 ? " member" : " members"));
         }
         return count("READY") == 0 ? Optional.of("no member has the image") : Optional.empty();
     }

@@ -1,4 +1,4 @@
-package dev.banyan.server.cli.image;
+package dev.banyan.server.image;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,148 @@
+package dev.banyan.server.mirror.pushed;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.http.Exchange;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.ErrorResponse;
+import dev.banyan.server.mirror.oci.ManifestTypes;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Serves one request of the referrers API from the pushed images of its repository. */
+record PushedReferrers(Exchange exchange, RegistryPath path, List<ServedImage> images) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final String ARTIFACT_TYPE = "artifactType";
+
+    /** A page is an index, and must stay below the size that clients accept for one. */
+    private static final int PAGE_BYTES_MAX = 1 << 20;
+
+    /** Whether any referrer of the subject has been pushed. */
+    boolean exist() {
+        return images.stream().anyMatch(this::describesSubject);
+    }
+
+    private String subject() {
+        return path.reference().toLowerCase(Locale.ROOT);
+    }
+
+    private boolean describesSubject(ServedImage image) {
+        return AuxiliaryImages.subjectOf(image.tag()).equals(Optional.of(subject()));
+    }
+
+    /** Always responds, because 404 would mean that the API is not supported. */
+    void serve() throws IOException {
+        if (!path.hasDigest()) {
+            ErrorResponse.send(
+                    exchange, Status.BAD_REQUEST, "DIGEST_INVALID", path.reference() + " is not a SHA-256 digest");
+            return;
+        }
+        // Clients do not all escape the plus sign of a media type, which has no spaces.
+        Optional<String> filter = RegistryQuery.value(exchange, ARTIFACT_TYPE)
+                .filter(type -> !type.isEmpty())
+                .map(type -> type.replace(' ', '+'));
+        String last = RegistryQuery.value(exchange, "last").orElse("");
+        ObjectNode index = JSON.createObjectNode().put("schemaVersion", 2).put("mediaType", ManifestTypes.OCI_INDEX);
+        ArrayNode page = index.putArray("manifests");
+        int pageBytes = 0;
+        for (Map.Entry<String, ServedImage> candidate :
+                candidates().tailMap(last + " ").entrySet()) {
+            ObjectNode descriptor = descriptor(candidate.getValue(), candidate.getKey())
+                    .filter(one ->
+                            filter.isEmpty() || one.path(ARTIFACT_TYPE).asText().equals(filter.get()))
+                    .orElse(null);
+            if (descriptor != null) {
+                pageBytes += JSON.writeValueAsBytes(descriptor).length;
+                if (pageBytes > PAGE_BYTES_MAX && !page.isEmpty()) {
+                    linkAfter(page.get(page.size() - 1).path("digest").asText(), filter);
+                    break;
+                }
+                page.add(descriptor);
+            }
+        }
+        filter.ifPresent(type -> exchange.responseHeaders().set("OCI-Filters-Applied", ARTIFACT_TYPE));
+        exchange.responseHeaders().set("Content-Type", ManifestTypes.OCI_INDEX);
+        exchange.respond(Status.OK, JSON.writeValueAsBytes(index));
+    }
+
+    private void linkAfter(String digest, Optional<String> filter) {
+        String query = filter.map(type -> "&" + ARTIFACT_TYPE + "=" + URLEncoder.encode(type, StandardCharsets.UTF_8))
+                .orElse("");
+        exchange.responseHeaders().set("Link", "<" + path + "?last=" + digest + query + ">; rel=\"next\"");
+    }
+
+    /** By digest, the referrers and the entries of the fallback tag, each with the image that holds it. */
+    private SortedMap<String, ServedImage> candidates() throws IOException {
+        SortedMap<String, ServedImage> candidates = new TreeMap<>();
+        for (ServedImage image : images) {
+            if (describesSubject(image) && image.layout().isPresent()) {
+                candidates.put(image.digest(), image);
+            }
+        }
+        ServedImage fallback = images.stream()
+                .filter(image -> image.tag().equals(AuxiliaryImages.fallbackTag(subject())))
+                .findFirst()
+                .orElse(null);
+        Optional<byte[]> listed = fallback == null ? Optional.empty() : read(fallback, fallback.digest());
+        if (fallback != null && listed.isPresent()) {
+            for (JsonNode entry : JSON.readTree(listed.get()).path("manifests")) {
+                candidates.putIfAbsent(entry.path("digest").asText(), fallback);
+            }
+        }
+        return candidates;
+    }
+
+    private Optional<ObjectNode> descriptor(ServedImage image, String digest) throws IOException {
+        Optional<byte[]> body = read(image, digest);
+        if (body.isEmpty()) {
+            return Optional.empty();
+        }
+        JsonNode manifest = JSON.readTree(body.get());
+        if (!manifest.at("/subject/digest").asText().equals(subject())) {
+            return Optional.empty();
+        }
+        ObjectNode descriptor = JSON.createObjectNode()
+                .put("mediaType", ManifestTypes.of(manifest).orElse(ManifestTypes.OCI_MANIFEST))
+                .put("digest", digest)
+                .put("size", body.get().length);
+        String declared = manifest.path(ARTIFACT_TYPE).asText("");
+        String type = declared.isEmpty() ? manifest.at("/config/mediaType").asText() : declared;
+        if (!type.isEmpty()) {
+            descriptor.put(ARTIFACT_TYPE, type);
+        }
+        if (manifest.path("annotations").isObject()) {
+            descriptor.set("annotations", manifest.get("annotations"));
+        }
+        return Optional.of(descriptor);
+    }
+
+    /** Empty if the manifest is absent or damaged; a damaged one is replaced. */
+    private static Optional<byte[]> read(ServedImage image, String digest) throws IOException {
+        Optional<Path> file = image.blob(digest);
+        if (file.isEmpty() || Files.size(file.get()) > ManifestTypes.BYTES_MAX) {
+            return Optional.empty();
+        }
+        byte[] body = Files.readAllBytes(file.get());
+        if (!Sha256.of(body).equals(digest)) {
+            image.verify().run();
+            return Optional.empty();
+        }
+        return Optional.of(body);
+    }
+}

@@ -1,0 +1,88 @@
+package dev.banyan.overlay.deploy.core;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Decides which {@link AuxiliaryImages} of one repository go with a push or a removal. A referrer goes with the last image that contains its subject, and
+ * a manifest that was pushed by digest goes with the last index that contains it. Of those that belong to no image, the newest are kept, as tags are.
+ *
+ * @param layouts looks into the images on this node
+ * @param isNeeded whether an image is exempt from expiry
+ */
+public record AuxiliaryExpiry(Layouts layouts, Predicate<PushedImage> isNeeded) {
+    /** The time that a client has to push the index of a manifest, or the subject of a referrer, however many others it pushes meanwhile. */
+    static final Duration GRACE = Duration.ofHours(1);
+
+    /** The content of images. */
+    @FunctionalInterface
+    public interface Layouts {
+        /** Whether an image contains a manifest; empty if this node has no copy of the image. */
+        Optional<Boolean> contains(PushedImage image, String digest);
+    }
+
+    /**
+     * Returns the further images to remove.
+     *
+     * @param remaining the images of a repository and its side repositories after the change, the newest first
+     * @param removed those that the change removes
+     * @param limit only images whose selector implies this one are removed
+     */
+    public List<PushedImage> after(List<PushedImage> remaining, List<PushedImage> removed, String limit) {
+        List<PushedImage> live = new ArrayList<>(remaining);
+        List<PushedImage> gone = new ArrayList<>(removed);
+        // A signature of an SBOM goes in the round after the SBOM.
+        while (true) {
+            List<PushedImage> loose = live.stream()
+                    .filter(image -> AuxiliaryImages.isAuxiliary(image.tag())
+                            && Selectors.implies(image.selector(), limit)
+                            && !image.pinned()
+                            && !isNeeded.test(image)
+                            && !isAttached(image, live))
+                    .toList();
+            List<PushedImage> next = loose.stream()
+                    .filter(image ->
+                            gone.stream().anyMatch(other -> holds(other, image).orElse(false))
+                                    || isSurplus(image, loose, live.get(0)))
+                    .toList();
+            if (next.isEmpty()) {
+                return List.copyOf(gone.subList(removed.size(), gone.size()));
+            }
+            live.removeAll(next);
+            gone.addAll(next);
+        }
+    }
+
+    /** An image that only another deployer has may contain the subject, unless it was pushed much later. */
+    private boolean isAttached(PushedImage image, List<PushedImage> live) {
+        return live.stream().noneMatch(other -> other.replaces(image))
+                && live.stream()
+                        .anyMatch(other -> holds(other, image)
+                                .orElseGet(
+                                        () -> !AuxiliaryImages.isAuxiliary(other.tag()) && !isLongAfter(other, image)));
+    }
+
+    /** Whether an image has the manifest to which an auxiliary one belongs. */
+    private Optional<Boolean> holds(PushedImage holder, PushedImage image) {
+        if (holder.tag().equals(image.tag())) {
+            return Optional.of(false);
+        }
+        String digest = AuxiliaryImages.subjectOf(image.tag()).orElse(image.digest());
+        return holder.digest().equals(digest) ? Optional.of(true) : layouts.contains(holder, digest);
+    }
+
+    private static boolean isSurplus(PushedImage image, List<PushedImage> loose, PushedImage newest) {
+        List<PushedImage> series = loose.stream()
+                .filter(other -> other.repository().equals(image.repository())
+                        && other.selector().equals(image.selector()))
+                .toList();
+        return series.indexOf(image) >= series.get(0).keep() && isLongAfter(newest, image);
+    }
+
+    private static boolean isLongAfter(PushedImage later, PushedImage earlier) {
+        return later.push().millis() - earlier.push().millis() > GRACE.toMillis();
+    }
+}

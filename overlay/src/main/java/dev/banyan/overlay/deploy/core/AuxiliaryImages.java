@@ -1,0 +1,80 @@
+package dev.banyan.overlay.deploy.core;
+
+import dev.banyan.overlay.digest.Sha256;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The names of manifests that are not tagged images: those pushed by digest, referrers, and the fallback tags of referrers.
+ *
+ * <p>They are recorded like tags, so that every release stores and relays them. Each kind has a side repository, such as {@code shop/_referrers}, which is
+ * no valid name in a registry. The newest version of a repository is the base of its next patch, and must not be a signature or another platform.
+ */
+public final class AuxiliaryImages {
+    static final String SEPARATOR = "/_";
+
+    private static final String HEX = "([0-9a-f]{64})";
+    private static final int SHORT_DIGITS = 32;
+    private static final Pattern UNTAGGED = Pattern.compile("_digest-" + HEX);
+    private static final Pattern REFERRER = Pattern.compile("_referrer-" + HEX + "-[0-9a-f]{" + SHORT_DIGITS + "}");
+
+    /** The tag schema of the OCI distribution specification, and cosign's {@code .sig}, {@code .att} and {@code .sbom}. */
+    private static final Pattern FALLBACK = Pattern.compile("sha256-" + HEX + "(?:\\.\\w+)?");
+
+    private AuxiliaryImages() {}
+
+    /** The generated tag of a manifest that is pushed by digest. */
+    public static String untaggedTag(String digest) {
+        return "_digest-" + hex(digest);
+    }
+
+    /** The generated tag of a manifest that has a subject. */
+    public static String referrerTag(String subject, String digest) {
+        return "_referrer-" + hex(subject) + "-" + hex(digest).substring(0, SHORT_DIGITS);
+    }
+
+    /** The tag under which clients list the referrers of a subject in a registry that has no referrers API. */
+    public static String fallbackTag(String subject) {
+        return "sha256-" + hex(subject);
+    }
+
+    private static String hex(String digest) {
+        return digest.substring(Sha256.PREFIX.length());
+    }
+
+    /** Whether a tag is generated, and therefore hidden from users. */
+    public static boolean isGenerated(String tag) {
+        return UNTAGGED.matcher(tag).matches() || REFERRER.matcher(tag).matches();
+    }
+
+    /** Whether a tag is generated or a fallback tag. Such tags do not count as pushes to keep. */
+    public static boolean isAuxiliary(String tag) {
+        return isGenerated(tag) || FALLBACK.matcher(tag).matches();
+    }
+
+    /** The digest of the manifest that a referrer or a fallback tag describes. */
+    public static Optional<String> subjectOf(String tag) {
+        Matcher referrer = REFERRER.matcher(tag);
+        Matcher parts = referrer.matches() ? referrer : FALLBACK.matcher(tag);
+        return parts.matches() ? Optional.of(Sha256.PREFIX + parts.group(1)) : Optional.empty();
+    }
+
+    /**
+     * The repository in which a tag is recorded.
+     *
+     * @param platform of a manifest that is pushed by digest, such as {@code linux-arm64}; may be empty
+     */
+    public static String repositoryFor(String repository, String tag, String platform) {
+        if (!isAuxiliary(tag)) {
+            return repository;
+        }
+        return repository + SEPARATOR + (subjectOf(tag).isPresent() ? "referrers" : "digests-" + platform);
+    }
+
+    /** The repository that users know, for itself or one of its side repositories. */
+    public static String ownerOf(String repository) {
+        int end = repository.indexOf(SEPARATOR);
+        return end < 0 ? repository : repository.substring(0, end);
+    }
+}
