@@ -260,6 +260,11 @@
         <artifactId>micrometer-registry-prometheus</artifactId>
         <version>${micrometer.version}</version>
       </dependency>
+      <dependency>
+        <groupId>com.nimbusds</groupId>
+        <artifactId>nimbus-jose-jwt</artifactId>
+        <version>10.10</version>
+      </dependency>
       <!-- What the console's page uses in the browser. -->
       <dependency>
         <groupId>org.webjars.npm</groupId>

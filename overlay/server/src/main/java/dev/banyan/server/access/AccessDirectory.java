@@ -133,6 +133,21 @@ public record AccessDirectory(Path path) {
         });
     }
 
+    /** Returns the key that signs sessions, and creates it on first use. */
+    byte[] sessionKey() throws IOException {
+        Path file = path.resolve("session.key");
+        return locked(() -> {
+            if (Files.notExists(file)) {
+                SecretFiles.write(SecretFiles.Content.secret(file, newSecret() + "\n"));
+            }
+            String digits = Files.readString(file).strip();
+            if (!digits.matches("[0-9a-f]{64}")) {
+                throw new IOException(file + " is damaged; delete it, which ends all sessions");
+            }
+            return HexFormat.of().parseHex(digits);
+        });
+    }
+
     /** Runs a change while no other thread or process runs one. Not reentrant. */
     public <T> T locked(Change<T> change) throws IOException {
         synchronized (PROCESS_LOCK) {

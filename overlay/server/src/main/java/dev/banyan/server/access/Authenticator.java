@@ -2,27 +2,54 @@ package dev.banyan.server.access;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 
 /** Turns credentials into a {@link Caller}. Thread-safe; each call reads one small file. */
 public final class Authenticator {
+    /** The longest job on a hosted runner of GitHub. */
+    static final Duration SESSION_LIFETIME = Duration.ofHours(6);
+
     private final AccessDirectory directory;
     private final InstantSource clock;
+    private final SessionTokens sessions;
+    private final IdTokens idTokens;
 
-    public Authenticator(AccessDirectory directory, InstantSource clock) {
+    /** A bearer token for the holder of an ID token. */
+    public record Session(Caller caller, String token) {
+        @Override
+        public String toString() {
+            return "a session of " + caller.subject();
+        }
+    }
+
+    /** Reads or creates the key of sessions. Blocks. */
+    public Authenticator(AccessDirectory directory, IssuerKeys keys, InstantSource clock) throws IOException {
+        this.sessions = new SessionTokens(directory.sessionKey());
+        this.idTokens = new IdTokens(keys, clock);
         this.directory = directory;
         this.clock = clock;
     }
 
     /**
-     * Returns the holder of an access token.
+     * Returns the holder of an access token or a session.
      *
      * @throws UnauthenticatedException if it is invalid or has expired
      */
     public Caller authenticate(String presented) {
+        if (SessionTokens.isOne(presented)) {
+            SessionTokens.Content session = sessions.verify(presented);
+            return unexpired(new Caller(
+                    grant(session.grant(), session.grantId()),
+                    session.subject(),
+                    session.job(),
+                    session.expiresMillis()));
+        }
         AccessToken token;
         try {
             token = AccessToken.parse(presented);
@@ -35,6 +62,36 @@ public final class Authenticator {
         return unexpired(Caller.of(grant(token.grant())
                 .filter(grant -> grant.hasSecret(secret))
                 .orElseThrow(() -> removed(token.grant()))));
+    }
+
+    /**
+     * Exchanges an ID token for a session, which survives restarts of the node. The stage fails with an {@link
+     * UnauthenticatedException}, or with an {@link IssuerUnavailableException}.
+     */
+    public CompletionStage<Session> openSession(String name, String jwt) {
+        return CompletableFuture.completedStage(name).thenCompose(same -> {
+            Grant grant = grant(name).filter(found -> found.oidc() != null).orElseThrow(() -> removed(name));
+            unexpired(Caller.of(grant));
+            return idTokens.verify(grant, jwt).thenApply(claims -> {
+                long end = clock.millis() + SESSION_LIFETIME.toMillis();
+                Caller caller = new Caller(
+                        grant,
+                        PlainText.of(name + ":" + CiClaims.subject(claims)),
+                        PlainText.of(CiClaims.job(claims)),
+                        grant.expiresMillis() == 0 ? end : Math.min(end, grant.expiresMillis()));
+                return new Session(caller, sessions.sign(caller));
+            });
+        });
+    }
+
+    /** Returns the caller, or throws an {@link UnauthenticatedException} if it has expired or its grant has been removed. */
+    public Caller confirm(Caller caller) {
+        grant(caller.grant().name(), caller.grant().id());
+        return unexpired(caller);
+    }
+
+    private Grant grant(String name, String id) {
+        return grant(name).filter(grant -> grant.id().equals(id)).orElseThrow(() -> removed(name));
     }
 
     private Caller unexpired(Caller caller) {
@@ -51,7 +108,7 @@ public final class Authenticator {
     private static UnauthenticatedException removed(String grant) {
         return new UnauthenticatedException(
                 grant,
-                "the token is not valid on this node: its grant '" + grant
+                "the token is not valid on this node: its grant '" + PlainText.of(grant)
                         + "' was removed or replaced; ask for a new token from 'banyan access create'");
     }
 

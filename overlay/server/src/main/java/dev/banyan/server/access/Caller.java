@@ -1,10 +1,14 @@
 package dev.banyan.server.access;
 
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.overlay.release.store.StoredImages;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * An authenticated client of the remote port. The methods that start with {@code require} throw a {@link ForbiddenException}.
@@ -14,6 +18,10 @@ import java.util.Optional;
  * @param expiresMillis the end of the session or grant, since the epoch; 0 for never
  */
 public record Caller(Grant grant, String subject, String job, long expiresMillis) {
+    /** Recipients keep the versions, shared paths and partial files of a name under such names. */
+    private static final Pattern OF_OTHER_NAME =
+            Pattern.compile("(?is).*\\.(versions|shared)|\\..*\\.(part|state|tree)");
+
     /** Returns the holder of a grant's secret. */
     public static Caller of(Grant grant) {
         return new Caller(grant, grant.name(), "", grant.expiresMillis());
@@ -22,6 +30,24 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     /** Adds the job that the client states, unless the identity provider has named one. */
     public Caller withStatedJob(String stated) {
         return job.isEmpty() ? new Caller(grant, subject, stated, expiresMillis) : this;
+    }
+
+    /** Returns this caller without any verb but {@link Verb#READ}. */
+    public Caller readOnly() {
+        Permissions all = grant.permissions();
+        Permissions reading = new Permissions(all.names(), all.environments(), all.selector(), List.of(Verb.READ));
+        return new Caller(
+                new Grant(
+                        grant.name(),
+                        grant.id(),
+                        reading,
+                        grant.createdMillis(),
+                        grant.expiresMillis(),
+                        grant.secretSha256(),
+                        grant.oidc()),
+                subject,
+                job,
+                expiresMillis);
     }
 
     /** Whether the grant includes the verb. */
@@ -39,6 +65,11 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
         return Wildcards.anyMatches(grant.permissions().environments(), named(environment));
     }
 
+    /** Whether the grant includes every environment. */
+    public boolean hasAllEnvironments() {
+        return grant.permissions().environments().contains("*");
+    }
+
     /** Requires {@link #can(Verb)}. */
     public void require(Verb verb) {
         if (!can(verb)) {
@@ -49,10 +80,22 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
     /** Requires {@link #can(Verb, String)}. */
     public void require(Verb verb, String name) {
         require(verb);
+        if (verb == Verb.SEND && (OF_OTHER_NAME.matcher(name).matches() || StoredImages.isName(name))) {
+            throw new ForbiddenException("the name '" + PlainText.of(name) + "' is reserved; choose another one");
+        }
         if (!can(verb, name)) {
             throw refusal(
                     "include the name '" + PlainText.of(name) + "'",
                     grant.permissions().names());
+        }
+    }
+
+    /** Requires {@link #covers} for the selector of a deployment or an image. */
+    public void requireCovered(String name, String selector) {
+        if (!covers(selector)) {
+            throw refusal(
+                    "include all members that " + PlainText.of(name) + " targets",
+                    grant.permissions().selector());
         }
     }
 
@@ -98,6 +141,13 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
             throw refusal("include the members with " + PlainText.of(given), limit);
         }
         return Optional.of(Selector.parse(Selectors.both(limit, given)));
+    }
+
+    /** As {@link #bound(Optional)}, for the recipients of a transfer. */
+    public SendOptions bound(SendOptions options) {
+        return bound(Selector.in(options.receivers()))
+                .map(options::withSelector)
+                .orElse(options);
     }
 
     private static String named(String environment) {

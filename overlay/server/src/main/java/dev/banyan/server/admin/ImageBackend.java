@@ -5,6 +5,7 @@ import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 
 /** The pushed images of a node's group. Thread-safe. A refused request fails with an {@code OverlayException}. */
 public interface ImageBackend {
@@ -21,7 +22,16 @@ public interface ImageBackend {
     }
 
     /** Prepares a push. */
-    Upload upload(ImageRequest request);
+    default Upload upload(ImageRequest request) {
+        return upload(request, repository -> {});
+    }
+
+    /**
+     * Prepares a push whose repositories must be permitted.
+     *
+     * @param permit receives each repository before anything is recorded, and throws to refuse the push
+     */
+    Upload upload(ImageRequest request, Consumer<String> permit);
 
     /** By repository, the newest first. */
     List<ImageLine> list();

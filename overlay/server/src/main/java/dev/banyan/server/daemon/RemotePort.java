@@ -9,6 +9,7 @@ import dev.banyan.overlay.warning.WarningBackoff;
 import dev.banyan.server.access.AccessDirectory;
 import dev.banyan.server.access.AuditLog;
 import dev.banyan.server.access.Authenticator;
+import dev.banyan.server.access.IssuerKeys;
 import dev.banyan.server.access.RemoteCertificates;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.access.RemoteTls;
@@ -60,7 +61,10 @@ final class RemotePort {
         this.gateway = new RemoteGateway(
                 settings,
                 tls,
-                new Authenticator(directory, InstantSource.system()),
+                new Authenticator(
+                        directory,
+                        new IssuerKeys(node.origins()::origin, node.origins().blocking(), InstantSource.system()),
+                        InstantSource.system()),
                 new AuditLog(directory),
                 this::features);
     }

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** Executes the admin API's requests about pushed images. Thread-safe. */
@@ -48,10 +49,11 @@ public final class NodeImages implements ImageBackend {
     }
 
     @Override
-    public Upload upload(ImageRequest request) {
+    public Upload upload(ImageRequest request, Consumer<String> permit) {
         ImageCommands.Options options =
                 new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
         return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, budget, archive -> {
+            archive.sources().forEach(source -> permit.accept(source.repository()));
             ImageCommands.Result result =
                     commands.push(archive.sources(), options).join();
             List<String> notes = new ArrayList<>(archive.notes());

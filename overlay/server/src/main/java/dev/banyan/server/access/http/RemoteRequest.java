@@ -19,6 +19,9 @@ public interface RemoteRequest {
     /** Returns the authenticated client. A route with {@link Rule#open} has none. */
     Caller caller();
 
+    /** Attributes a request on an open route to the caller that its handler has authenticated. */
+    void loggedIn(Caller caller);
+
     /** Returns the decoded value of a variable in the route's path. */
     String variable(String name);
 
@@ -38,8 +41,11 @@ public interface RemoteRequest {
     /** Lets the connection be silent until the stage completes, as while the node works on a response. */
     void hold(CompletionStage<?> end);
 
-    /** Takes the result for the audit log from this stage, for work that outlasts the status of the response. */
+    /** Takes the result for the audit log from this stage, for work that outlasts the status of the response. A WebSocket must call this. */
     void resultFrom(CompletionStage<?> work);
+
+    /** Lets the caller's grant follow and cancel a transfer that this request has started. */
+    void started(String transferId);
 
     /** Returns the client for {@link dev.banyan.overlay.Deployments#onBehalfOf}, with the key of this request. */
     default Requester requester() {

@@ -43,12 +43,22 @@ public final class Rule {
 
     /** Needs the verb for a name that the function takes from the request. */
     public static Rule named(Verb verb, Function<RemoteRequest, String> name) {
-        return can(verb).and(request -> request.require(verb, name.apply(request)));
+        return new Rule(false, request -> request.require(verb, name.apply(request)));
     }
 
-    /** Needs the verb for the name in the path, and the environment of the request. */
+    /** Needs the verb for the deployment in the path, as {@link #inNamedEnvironment} describes. */
     public static Rule deployment(Verb verb) {
-        return named(verb).inEnvironment();
+        return named(verb).inNamedEnvironment().and(request -> {
+            // Deployments also accept NAME/ENVIRONMENT, which would evade the check of the environment.
+            if (request.variable(NAME).contains("/")) {
+                throw new ForbiddenException("a remote request must name its environment with --environment");
+            }
+        });
+    }
+
+    /** Also needs the environment in the query. If it names none, the handler must choose one within the grant. */
+    public Rule inNamedEnvironment() {
+        return and(request -> request.parameter(ENVIRONMENT).ifPresent(request.caller()::requireEnvironment));
     }
 
     /** Also needs the environment in the query, or the default one if the query names none. */

@@ -47,6 +47,7 @@ public final class ConsoleFiles extends AllDirectives {
             "layout",
             "node",
             "place",
+            "remote",
             "reports",
             "send",
             "sites",

@@ -1,7 +1,6 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.server.admin.AdminSettings;
-import dev.banyan.server.admin.json.UploadReport;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -49,11 +48,11 @@ final class DeferredResponses {
     }
 
     private HttpResponse deferred(CompletionStage<?> report) {
-        CompletableFuture<ByteString> bytes =
-                report.toCompletableFuture().thenApply(Responses::bytes).thenApply(ByteString::fromArray);
+        CompletableFuture<ByteString> bytes = report.toCompletableFuture()
+                .thenApply(Responses::bytes)
+                .exceptionally(failure -> Responses.bytes(ErrorResponses.body(failure, OpenStreams.describe(failure))))
+                .thenApply(ByteString::fromArray);
         Source<ByteString, ?> body = Source.completionStage(bytes)
-                .recover(OpenStreams.failed(
-                        message -> ByteString.fromArray(Responses.bytes(UploadReport.error(message)))))
                 .keepAlive(keepAliveInterval, () -> ByteString.fromString("\n"))
                 .watchTermination(streams::counted);
         return HttpResponse.create()

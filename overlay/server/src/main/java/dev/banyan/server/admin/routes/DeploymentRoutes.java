@@ -70,7 +70,7 @@ final class DeploymentRoutes extends AllDirectives {
                 .thenCompose(status -> withSavings(deployments, status));
     }
 
-    private static CompletionStage<DeploymentReport> withSavings(Deployments deployments, DeploymentStatus status) {
+    static CompletionStage<DeploymentReport> withSavings(Deployments deployments, DeploymentStatus status) {
         DeploymentReport plain = DeploymentReport.of(status);
         if (!status.finished() || status.generation().state() != DeploymentState.SUCCEEDED) {
             return CompletableFuture.completedStage(plain);
@@ -106,16 +106,21 @@ final class DeploymentRoutes extends AllDirectives {
                 : view.deploy(file, request.name(), options).thenApply(DeploymentReport::of));
     }
 
-    private Route promote(Deployments view, String name, PromoteRequest request) {
+    private static Supplier<CompletionStage<?>> promotion(Deployments view, String name, PromoteRequest request) {
         DeployOptions options = request.options();
-        return whenDone(() -> request.dryRun()
+        return () -> request.dryRun()
                 ? view.planPromotion(name, request.from(), request.version(), options)
-                : view.promote(name, request.from(), request.version(), options).thenApply(DeploymentReport::of));
+                : view.promote(name, request.from(), request.version(), options).thenApply(DeploymentReport::of);
     }
 
     Route command(Deployments view, String name, String verb, byte[] body) {
+        return work(view, name, verb, body).map(this::whenDone).orElseGet(this::reject);
+    }
+
+    /** Returns the command that a verb in a path names, ready to start; empty if there is none. */
+    static Optional<Supplier<CompletionStage<?>>> work(Deployments view, String name, String verb, byte[] body) {
         if (verb.equals("promote")) {
-            return promote(view, name, RequestReader.read(body, PromoteRequest.class));
+            return Optional.of(promotion(view, name, RequestReader.read(body, PromoteRequest.class)));
         }
         Function<Deployments, CompletionStage<DeploymentStatus>> command = switch (verb) {
             case "pause" -> withoutBody(body, deployments -> deployments.pause(name));
@@ -126,7 +131,7 @@ final class DeploymentRoutes extends AllDirectives {
             case "rollback" -> deployments -> rollback(deployments, name, body);
             default -> null;
         };
-        return command == null ? reject() : whenDone(() -> command.apply(view).thenApply(DeploymentReport::of));
+        return Optional.ofNullable(command).map(known -> () -> known.apply(view).thenApply(DeploymentReport::of));
     }
 
     private static <T> T withoutBody(byte[] body, T command) {
@@ -152,7 +157,7 @@ final class DeploymentRoutes extends AllDirectives {
     }
 
     /** Copying or verifying a large version takes longer than a request may. */
-    private Route whenDone(Supplier<CompletionStage<?>> work) {
+    Route whenDone(Supplier<CompletionStage<?>> work) {
         return streams.ifBelowLimit(() ->
                 withoutRequestTimeout(() -> completeWithFuture(deferred.of(work.get(), ErrorResponses::ofFailure))));
     }

@@ -1,11 +1,15 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.DeploymentBusyException;
+import dev.banyan.overlay.OutsideLimitException;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.tree.config.Durations;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
@@ -124,7 +128,20 @@ final class ErrorResponses extends AllDirectives {
     }
 
     private static HttpResponse conflict(OverlayException rejection) {
-        return Responses.error(StatusCodes.CONFLICT, String.valueOf(rejection.getMessage()));
+        return Responses.json(
+                isForbidden(rejection) ? StatusCodes.FORBIDDEN : StatusCodes.CONFLICT,
+                body(rejection, String.valueOf(rejection.getMessage())));
+    }
+
+    static boolean isForbidden(Throwable cause) {
+        return cause instanceof ForbiddenException || cause instanceof OutsideLimitException;
+    }
+
+    /** The JSON of a failure, with a code if the client should repeat the request. */
+    static Map<String, String> body(Throwable failure, String message) {
+        return cause(failure) instanceof DeploymentBusyException
+                ? new TreeMap<>(Map.of("code", "busy", "error", message))
+                : Map.of("error", message);
     }
 
     /** Handles requests that match no route. */

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.actor.typed.DispatcherSelector;
@@ -29,6 +30,7 @@ import org.apache.pekko.http.javadsl.model.ws.TextMessage;
 import org.apache.pekko.http.javadsl.server.AllDirectives;
 import org.apache.pekko.http.javadsl.server.Route;
 import org.apache.pekko.stream.javadsl.Flow;
+import org.apache.pekko.util.ByteString;
 
 /** Handles the requests about pushed images. Archives arrive over a WebSocket, as in {@link SendRoutes}. */
 final class ImageRoutes extends AllDirectives {
@@ -47,13 +49,22 @@ final class ImageRoutes extends AllDirectives {
     }
 
     Route push(Map<String, List<String>> parameters, Consumer<CompletionStage<?>> hold) {
-        ImageBackend.Upload upload = backend.images().upload(request(new QueryParameters(parameters)));
-        Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
+        return push(backend.images().upload(request(new QueryParameters(parameters))), UnaryOperator.identity(), hold);
+    }
+
+    /** @param wrapper applied to the flow from the parts of the archive to the result */
+    Route push(
+            ImageBackend.Upload upload,
+            UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper,
+            Consumer<CompletionStage<?>> hold) {
+        Flow<ByteString, PushReport, NotUsed> pushing = Flow.<ByteString>create()
                 .foldAsync(
                         upload,
                         (same, part) -> CompletableFuture.runAsync(() -> same.append(part.toArray()), blocking)
                                 .thenApply(done -> same))
-                .mapAsync(1, complete -> CompletableFuture.supplyAsync(complete::finish, blocking))
+                .mapAsync(1, complete -> CompletableFuture.supplyAsync(complete::finish, blocking));
+        Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
+                .via(wrapper.apply(pushing))
                 .<Object>map(report -> Map.of("pushed", report))
                 .recover(OpenStreams.<Object>failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
@@ -64,7 +75,7 @@ final class ImageRoutes extends AllDirectives {
         return streams.ifBelowLimit(() -> handleWebSocketMessages(OpenStreams.keptOpen(flow, hold)));
     }
 
-    private static ImageRequest request(QueryParameters given) {
+    static ImageRequest request(QueryParameters given) {
         Optional<Integer> keep = given.positive("keep");
         if (keep.orElse(1) > ImageCatalog.KEEP_MAX) {
             throw new BadRequestException("the parameter 'keep' must be at most " + ImageCatalog.KEEP_MAX);
@@ -98,14 +109,21 @@ final class ImageRoutes extends AllDirectives {
     }
 
     Route remove(byte[] body) {
+        return remove(body, removal -> {});
+    }
+
+    Route remove(byte[] body, Consumer<CompletionStage<?>> onStart) {
         RemoveImageRequest request = RequestReader.read(body, RemoveImageRequest.class);
         String image = request.image();
         boolean allTags = request.allTags();
         if (allTags && image.matches(".*:[^/]*")) {
             throw new BadRequestException("to remove all tags, name the repository without a tag or digest");
         }
-        return streams.ifBelowLimit(() -> withoutRequestTimeout(() -> completeWithFuture(deferred.of(
-                backend.images().remove(image, allTags).thenApply(removed -> Map.of("images", removed)),
-                ErrorResponses::ofFailure))));
+        return streams.ifBelowLimit(() -> {
+            CompletionStage<?> removal =
+                    backend.images().remove(image, allTags).thenApply(removed -> Map.of("images", removed));
+            onStart.accept(removal);
+            return withoutRequestTimeout(() -> completeWithFuture(deferred.of(removal, ErrorResponses::ofFailure)));
+        });
     }
 }

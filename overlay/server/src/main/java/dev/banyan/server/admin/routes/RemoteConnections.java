@@ -1,5 +1,6 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.server.access.Authenticator;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.UnauthenticatedException;
 import java.io.UncheckedIOException;
@@ -7,7 +8,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.Cancellable;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -24,9 +24,11 @@ final class RemoteConnections {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
 
     private final ActorSystem<?> system;
+    private final Authenticator authenticator;
     private final Map<InetSocketAddress, Connection> open = new ConcurrentHashMap<>();
 
-    RemoteConnections(ActorSystem<?> system) {
+    RemoteConnections(ActorSystem<?> system, Authenticator authenticator) {
+        this.authenticator = authenticator;
         this.system = system;
     }
 
@@ -42,11 +44,11 @@ final class RemoteConnections {
         });
     }
 
-    /** @param check throws an {@link UnauthenticatedException} once the credentials of the latest request are invalid */
-    void authenticated(InetSocketAddress peer, Supplier<Caller> check) {
+    /** Ties a connection to the caller of its latest request. */
+    void authenticated(InetSocketAddress peer, Caller caller) {
         Connection connection = open.get(peer);
         if (connection != null) {
-            connection.watch(check);
+            connection.watch(caller);
         }
     }
 
@@ -55,21 +57,21 @@ final class RemoteConnections {
         private @Nullable Cancellable timer;
         private boolean isClosed;
 
-        synchronized void watch(Supplier<Caller> check) {
+        synchronized void watch(Caller caller) {
             cancel();
             if (!isClosed) {
                 timer = system.scheduler()
                         .scheduleWithFixedDelay(
                                 CHECK_INTERVAL,
                                 CHECK_INTERVAL,
-                                () -> run(check),
+                                () -> run(caller),
                                 system.dispatchers().lookup(DispatcherSelector.blocking()));
             }
         }
 
-        private void run(Supplier<Caller> check) {
+        private void run(Caller caller) {
             try {
-                var unused = check.get();
+                authenticator.confirm(caller);
             } catch (UnauthenticatedException | UncheckedIOException e) {
                 abort.abort(e);
             }

@@ -1,14 +1,18 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.DeploymentBusyException;
+import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.server.access.AuditEntry;
 import dev.banyan.server.access.AuditLog;
 import dev.banyan.server.access.Caller;
-import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.UnauthenticatedException;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.access.http.RemoteRequest;
 import dev.banyan.server.access.http.RemoteRoute;
+import dev.banyan.server.admin.json.DeploymentReport;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.json.SendReport;
 import java.io.IOException;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
@@ -33,7 +38,7 @@ final class RemoteExchange implements RemoteRequest {
     private final RemoteRoute route;
     private final Map<String, String> variables;
     private final PortGate gate;
-    private final AuditLog audit;
+    private final RemoteGateway remote;
     private volatile @Nullable Caller caller;
     private volatile byte[] body = {};
 
@@ -42,19 +47,21 @@ final class RemoteExchange implements RemoteRequest {
     private boolean hasLaterResult;
     private boolean isRecorded;
 
-    RemoteExchange(HttpRequest http, RemoteRoute route, Map<String, String> variables, PortGate gate, AuditLog audit) {
+    RemoteExchange(
+            HttpRequest http, RemoteRoute route, Map<String, String> variables, PortGate gate, RemoteGateway remote) {
         this.http = http;
         this.route = route;
         this.variables = variables;
         this.gate = gate;
-        this.audit = audit;
+        this.remote = remote;
     }
 
     RemoteRoute route() {
         return route;
     }
 
-    void authenticated(Caller known) {
+    @Override
+    public void loggedIn(Caller known) {
         caller = known;
     }
 
@@ -107,33 +114,66 @@ final class RemoteExchange implements RemoteRequest {
         }
         work.whenComplete((result, failure) -> {
             if (failure == null) {
-                record(AuditEntry.OK, "");
+                record(AuditEntry.OK, summary(result));
             } else {
                 failed(ErrorResponses.cause(failure));
             }
         });
     }
 
+    private static String summary(@Nullable Object result) {
+        if (result instanceof DeploymentReport report) {
+            return "generation " + report.generation().number()
+                    + (report.environment().isEmpty() ? "" : " in " + report.environment())
+                    + (report.generation().version().isEmpty()
+                            ? ""
+                            : ", version " + report.generation().version());
+        }
+        if (result instanceof PushReport report) {
+            return report.images().stream()
+                    .map(image -> image.repository() + ":" + image.tag() + "@" + image.digest())
+                    .collect(Collectors.joining(", "));
+        }
+        if (result instanceof SendReport report) {
+            return "transfer " + report.id();
+        }
+        return result instanceof DeploymentPlan ? "dry run" : "";
+    }
+
+    @Override
+    public void started(String transferId) {
+        remote.transfers().add(caller(), transferId);
+    }
+
     /** Records a failure before it becomes a response, which has less detail. */
     void failed(Throwable cause) {
         if (cause instanceof UnauthenticatedException unknown) {
             // Registry clients ask without credentials to learn how to authenticate.
-            if (unknown.grant().isPresent() || !http.getUri().path().equals("/v2/")) {
+            if (http.getHeader("Authorization").isPresent()
+                    || !http.getUri().path().equals("/v2/")) {
                 write(AuditLog.Part.ANONYMOUS, unknown.grant().orElse(""), AuditEntry.REFUSED, cause.getMessage());
             }
+        } else if (cause instanceof DeploymentBusyException) {
+            // The client repeats the request until it has its turn.
+            synchronized (this) {
+                isRecorded = true;
+            }
         } else {
-            record(cause instanceof ForbiddenException ? AuditEntry.REFUSED : AuditEntry.FAILED, cause.getMessage());
+            record(ErrorResponses.isForbidden(cause) ? AuditEntry.REFUSED : AuditEntry.FAILED, cause.getMessage());
         }
     }
 
     /** Records the response, unless the result is already recorded or yet to come. */
     synchronized HttpResponse responded(HttpResponse response) {
+        if (hasLaterResult || response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
+            return response;
+        }
         if (response.status().isFailure()) {
             String detail = response.entity() instanceof HttpEntity.Strict strict
                     ? strict.getData().utf8String()
                     : response.status().toString();
             record(response.status().equals(StatusCodes.FORBIDDEN) ? AuditEntry.REFUSED : AuditEntry.FAILED, detail);
-        } else if (!hasLaterResult) {
+        } else {
             record(AuditEntry.OK, "");
         }
         return response;
@@ -171,7 +211,7 @@ final class RemoteExchange implements RemoteRequest {
                 result,
                 Objects.requireNonNullElse(detail, ""));
         try {
-            audit.append(part, entry);
+            remote.audit().append(part, entry);
         } catch (IOException e) {
             // A full disk must not prevent a rollback. Anonymous clients must not be able to fill the node's log.
             if (part != AuditLog.Part.ANONYMOUS) {

@@ -9,14 +9,55 @@ import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 
-/**
- * The state of the remote port that outlasts a server, which is replaced with the node's ActorSystem.
- *
- * @param features returns the routes that other packages add to the table; called once per server, at its first connection
- */
-public record RemoteGateway(
-        RemoteSettings settings,
-        RemoteTls tls,
-        Authenticator authenticator,
-        AuditLog audit,
-        Function<ActorSystem<?>, List<RemoteRoute>> features) {}
+/** The state of the remote port that outlasts a server, which is replaced with the node's ActorSystem. Thread-safe. */
+public final class RemoteGateway {
+    private final RemoteSettings settings;
+    private final RemoteTls tls;
+    private final Authenticator authenticator;
+    private final AuditLog audit;
+    private final Function<ActorSystem<?>, List<RemoteRoute>> features;
+    private final RemoteConsoles consoles = new RemoteConsoles();
+    private final TransferOwners transfers = new TransferOwners();
+
+    /** @param features returns the routes that other packages add to the table; called once per server, at its first connection */
+    public RemoteGateway(
+            RemoteSettings settings,
+            RemoteTls tls,
+            Authenticator authenticator,
+            AuditLog audit,
+            Function<ActorSystem<?>, List<RemoteRoute>> features) {
+        this.settings = settings;
+        this.tls = tls;
+        this.authenticator = authenticator;
+        this.audit = audit;
+        this.features = features;
+    }
+
+    public RemoteSettings settings() {
+        return settings;
+    }
+
+    public RemoteTls tls() {
+        return tls;
+    }
+
+    Authenticator authenticator() {
+        return authenticator;
+    }
+
+    AuditLog audit() {
+        return audit;
+    }
+
+    Function<ActorSystem<?>, List<RemoteRoute>> features() {
+        return features;
+    }
+
+    RemoteConsoles consoles() {
+        return consoles;
+    }
+
+    TransferOwners transfers() {
+        return transfers;
+    }
+}

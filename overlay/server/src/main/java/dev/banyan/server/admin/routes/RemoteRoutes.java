@@ -2,7 +2,6 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.server.access.Caller;
-import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.PlainText;
 import dev.banyan.server.access.UnauthenticatedException;
 import dev.banyan.server.access.Verb;
@@ -18,7 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Supplier;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -64,7 +62,7 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
         this.remote = remote;
         this.gate = gate;
         this.streams = new OpenStreams(system, settings, STREAMS_MAX, "remote operations is reached; retry later");
-        this.connections = new RemoteConnections(system);
+        this.connections = new RemoteConnections(system, remote.authenticator());
         this.table = new RemoteTable(system, settings, remote, backend, streams).routes();
         this.unknown = RemoteRoute.of(
                         HttpMethods.GET, "(unknown path)", Rule.can(Verb.READ), request -> notFound(request.http()))
@@ -98,10 +96,10 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
             Optional<Map<String, String>> variables =
                     route.serves(http.method()) ? route.match(path) : Optional.empty();
             if (variables.isPresent()) {
-                return new RemoteExchange(http, route, variables.get(), gate, remote.audit());
+                return new RemoteExchange(http, route, variables.get(), gate, remote);
             }
         }
-        return new RemoteExchange(http, unknown, Map.of(), gate, remote.audit());
+        return new RemoteExchange(http, unknown, Map.of(), gate, remote);
     }
 
     private Route admit(RemoteExchange exchange) {
@@ -126,24 +124,21 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
 
     private void authenticate(RemoteExchange exchange) {
         HttpRequest http = exchange.http();
-        Supplier<Caller> credentials = credentials(http);
-        String job = http.getHeader("Banyan-Job").map(HttpHeader::value).orElse("");
-        exchange.authenticated(credentials.get().withStatedJob(PlainText.of(job)));
-        AdminRoutes.peer(http).ifPresent(peer -> {
-            gate.authenticatedWithin(peer, CONNECTIONS_MAX);
-            connections.authenticated(peer, credentials);
-        });
-    }
-
-    private Supplier<Caller> credentials(HttpRequest http) {
-        String token = token(http)
+        Caller caller = token(http)
+                .map(remote.authenticator()::authenticate)
+                .or(() -> remote.consoles().caller(http).map(remote.authenticator()::confirm))
                 .orElseThrow(() -> new UnauthenticatedException(
                         null,
                         isRegistry(http)
                                 ? "log in with any user name, and a token from 'banyan access create' as the password"
                                 : "missing token; send the header 'Authorization: Bearer TOKEN' with a token from"
                                         + " 'banyan access create'"));
-        return () -> remote.authenticator().authenticate(token);
+        String job = http.getHeader("Banyan-Job").map(HttpHeader::value).orElse("");
+        exchange.loggedIn(caller.withStatedJob(PlainText.of(job)));
+        AdminRoutes.peer(http).ifPresent(peer -> {
+            gate.authenticatedWithin(peer, CONNECTIONS_MAX);
+            connections.authenticated(peer, caller);
+        });
     }
 
     private static Optional<String> token(HttpRequest http) {
@@ -178,7 +173,7 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
                     .addHeader(RawHeader.create(
                             "WWW-Authenticate", isRegistry(http) ? "Basic realm=\"banyan\"" : "Bearer")));
         }
-        return cause instanceof ForbiddenException
+        return ErrorResponses.isForbidden(cause)
                 ? complete(error(http, StatusCodes.FORBIDDEN, "DENIED", message))
                 : failWith(cause);
     }

@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.console.SessionKey;
+import dev.banyan.server.admin.json.SendReport;
 import dev.banyan.server.admin.json.UploadReport;
 import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.RequestValues;
@@ -40,22 +41,34 @@ final class SendRoutes extends AllDirectives {
 
     /** Sends the concatenated binary messages as a file. */
     Route content(Map<String, List<String>> parameters, Consumer<CompletionStage<?>> hold) {
+        return socket(backend.transfers().send(name(parameters), options(parameters)), hold);
+    }
+
+    static String name(Map<String, List<String>> parameters) {
         if (!parameters.containsKey(NAME)) {
             throw new BadRequestException("the parameter '" + NAME
                     + "' is missing; set it to the file name under which recipients store the content");
         }
+        return parameters.get(NAME).get(0);
+    }
+
+    static SendOptions options(Map<String, List<String>> parameters) {
         long limit = parameters.containsKey(LIMIT)
                 ? RequestValues.rate(LIMIT, parameters.get(LIMIT).get(0))
                 : 0;
         SendOptions limited = SendOptions.defaults().withLimit(limit);
         SendOptions toAll =
                 RequestValues.selector(parameters).map(limited::withSelector).orElse(limited);
-        SendOptions options = parameters.containsKey(TO)
+        return parameters.containsKey(TO)
                 ? toAll.withReceivers(RequestValues.receivers(
                         List.of(parameters.get(TO).get(0).split(",", -1))))
                 : toAll;
+    }
+
+    /** Upgrades to a WebSocket whose messages are the input of a transfer. */
+    Route socket(Flow<ByteString, SendReport, NotUsed> transfer, Consumer<CompletionStage<?>> hold) {
         Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
-                .via(backend.transfers().send(parameters.get(NAME).get(0), options))
+                .via(transfer)
                 .map(UploadReport::sent)
                 .recover(OpenStreams.failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))

@@ -20,6 +20,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -40,6 +41,10 @@ final class StateRoutes extends AllDirectives {
     }
 
     Route members() {
+        return members(member -> true);
+    }
+
+    Route members(Predicate<MemberLine> isShown) {
         // A node that has left the group cannot measure, but can still list the members.
         CompletionStage<SortedMap<String, RoundTrip>> roundTrips =
                 backend.roundTrips().exceptionally(failure -> new TreeMap<>());
@@ -60,6 +65,7 @@ final class StateRoutes extends AllDirectives {
                             sites.get(member.name()),
                             versions.get(member.name()),
                             reachability.get(member.name())))
+                    .filter(isShown)
                     .toList();
             return onSuccess(
                     withClusterVersions(members),

@@ -7,6 +7,7 @@ import * as format from "./format.js";
 import { Group } from "./group.js";
 import { ask, order, Refused, repeat, signIn } from "./node.js";
 import { PlaceView } from "./place.js";
+import { remoteViews } from "./remote.js";
 import { JournalView, LimitsView, StateView, TopicsView } from "./reports.js";
 import { Sender } from "./send.js";
 import { SitesView } from "./sites.js";
@@ -41,18 +42,18 @@ async function begin() {
 }
 
 function closed(error) {
-    const next = h("p", {}, "Run ", h("code", {}, "banyan console"), " on the node's host, and open the URL that it prints.");
+    const next = h("p", {}, "Run ", h("code", {}, "banyan console"), " on the node's host or with an access token, and open the URL that it prints.");
     const why = code && error instanceof Refused ? error.message : "You are not signed in.";
     document.body.replaceChildren(h("section", { id: "closed" }, h("h1", {}, "Banyan"), h("p", {}, why), next));
 }
 
-function open({ readOnly }) {
-    const group = new Group();
+/** Returns a function that waits for a request and displays its failure. */
+function reporter() {
     const trouble = at("trouble");
     let silentSince = null;
 
     /** Shows what went wrong, and takes back that the node is silent once it answers. */
-    const report = async (answer) => {
+    return async (answer) => {
         try {
             await answer;
             if (silentSince) trouble.hidden = true;
@@ -73,12 +74,69 @@ function open({ readOnly }) {
             }
         }
     };
+}
 
+/** Adds a tab for each view, and returns the function that switches to one. */
+function tabbed(views, onShown) {
+    let shown = null;
+    const tabs = views.map((view, i) => {
+        const tab = h("button", { type: "button", role: "tab", id: `tab-${i}` }, view.title);
+        tab.setAttribute("aria-controls", `view-${i}`);
+        tab.addEventListener("click", () => show(view));
+        view.panel = h("section", { id: `view-${i}`, role: "tabpanel", hidden: true }, view.element);
+        view.panel.setAttribute("aria-labelledby", tab.id);
+        return tab;
+    });
+    at("tabs").append(...tabs);
+    at("views").append(...views.map((view) => view.panel));
+    at("tabs").addEventListener("keydown", ({ key }) => {
+        const by = { ArrowRight: 1, ArrowLeft: -1 }[key];
+        if (by) {
+            const next = (views.indexOf(shown) + by + views.length) % views.length;
+            show(views[next]);
+            tabs[next].focus();
+        }
+    });
+
+    function show(view) {
+        shown = view;
+        views.forEach((other, i) => {
+            other.panel.hidden = other !== view;
+            tabs[i].ariaSelected = String(other === view);
+            tabs[i].tabIndex = other === view ? 0 : -1;
+        });
+        onShown(view);
+    }
+    return show;
+}
+
+function offerSignOut(report) {
+    at("end").hidden = false;
+    at("end").addEventListener("click", () => report(order("/console/session/end").then(() => location.reload())));
+}
+
+/** On the remote port, the page shows only what the grant includes. */
+function openWithin(access) {
+    const report = reporter();
+    const views = remoteViews(access, at("drop"), report);
+    let shown = views[0];
+    document.body.classList.add("remote");
+    at("middle").hidden = at("find").hidden = true;
+    say(at("node"), access.subject);
+    say(at("facts"), [access.can.join(", "), access.names.join(", "), access.selector || "all members"].join(" · "));
+    offerSignOut(report);
+    tabbed(views, (view) => report((shown = view).poll()))(shown);
+    repeat(() => report(shown.poll()), () => VIEW_MILLIS);
+}
+
+function open({ readOnly }) {
+    const group = new Group();
+    const report = reporter();
     const place = new PlaceView();
     const tree = new TreeView(at("tree"), (name) => select(name));
     const sender = readOnly ? null : new Sender(at("drop"), () => report(showFiles()));
     const transfers = new TransfersView(sender?.element, readOnly, report);
-    const deployments = new DeploymentsView(readOnly, report);
+    const deployments = new DeploymentsView(() => !readOnly, report);
     const views = [transfers, deployments, place, new TopicsView(), new StateView(report), new StorageView(report), new JournalView(), new LimitsView(readOnly)];
     let shown = transfers;
 
@@ -127,34 +185,10 @@ function open({ readOnly }) {
         draw();
     };
 
-    const tabs = views.map((view, i) => {
-        const tab = h("button", { type: "button", role: "tab", id: `tab-${i}` }, view.title);
-        tab.setAttribute("aria-controls", `view-${i}`);
-        tab.addEventListener("click", () => show(view));
-        view.panel = h("section", { id: `view-${i}`, role: "tabpanel", hidden: true }, view.element);
-        view.panel.setAttribute("aria-labelledby", tab.id);
-        return tab;
-    });
-    at("tabs").append(...tabs);
-    at("views").append(...views.map((view) => view.panel));
-    at("tabs").addEventListener("keydown", ({ key }) => {
-        const by = { ArrowRight: 1, ArrowLeft: -1 }[key];
-        if (by) {
-            const next = (views.indexOf(shown) + by + views.length) % views.length;
-            show(views[next]);
-            tabs[next].focus();
-        }
-    });
-
-    function show(view) {
+    const show = tabbed(views, (view) => {
         shown = view;
-        views.forEach((other, i) => {
-            other.panel.hidden = other !== view;
-            tabs[i].ariaSelected = String(other === view);
-            tabs[i].tabIndex = other === view ? 0 : -1;
-        });
         if (view !== transfers) report(view.poll());
-    }
+    });
 
     function select(name, reveal = false) {
         tree.select(name, reveal);
@@ -217,8 +251,7 @@ function open({ readOnly }) {
         }
     });
 
-    at("end").hidden = false;
-    at("end").addEventListener("click", () => report(order("/console/session/end").then(() => location.reload())));
+    offerSignOut(report);
 
     show(transfers);
     const treeMillis = () => Math.min(TREE_MILLIS[1], Math.max(TREE_MILLIS[0], group.members.size * TREE_MILLIS_PER_MEMBER));
@@ -230,4 +263,4 @@ function open({ readOnly }) {
     repeat(() => (shown === transfers ? Promise.resolve() : report(shown.poll())), () => VIEW_MILLIS);
 }
 
-begin().then(open, closed);
+begin().then((session) => (session.access ? openWithin(session.access) : open(session)), closed);

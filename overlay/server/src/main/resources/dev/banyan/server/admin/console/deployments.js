@@ -15,8 +15,8 @@ const short = (version) => version.slice(0, VERSION_DIGITS);
 const isHalted = ({ generation, reason }) => ["PAUSED", "AWAITING_PROMOTION"].includes(generation.state) || reason.startsWith("paused");
 const awaitsDecision = ({ reason }) => reason.startsWith("the outcome of the migration");
 const canRollBack = ({ generation, reason }) => generation.stableVersion !== "" && !reason.startsWith("failed");
-const describe = ({ action, version, author, created }) =>
-    `${action}${version && ` ${action === "rollback" ? "to" : "of"} ${short(version)}`} by ${author} at ${format.time(created)}`;
+const describe = ({ action, version, author, subject, created }) =>
+    `${action}${version && ` ${action === "rollback" ? "to" : "of"} ${short(version)}`} by ${subject || author} at ${format.time(created)}`;
 const path = ({ name, environment }, verb) =>
     `/v1/deployments/${encodeURIComponent(name)}/${verb}?environment=${encodeURIComponent(environment || DEFAULT_ENVIRONMENT)}`;
 
@@ -84,8 +84,9 @@ export class DeploymentsView {
     items = h("ul", { className: "deployments" });
     element = h("div", {}, this.none, this.items);
 
-    constructor(readOnly, report) {
-        this.readOnly = readOnly;
+    /** @param allows tells whether the session may use a verb of the API */
+    constructor(allows, report) {
+        this.commands = COMMANDS.filter(({ verb }) => allows(verb));
         this.report = report;
     }
 
@@ -110,7 +111,7 @@ export class DeploymentsView {
             h("ol", { className: "waves", ariaLabel: "Members per wave" }),
             h("ul", { className: "counts" }),
             h("ul", { className: "problems" }),
-            h("div", { className: "orders" }, this.readOnly ? [] : COMMANDS.map((command) => this.#button(deployment, command))),
+            h("div", { className: "orders" }, this.commands.map((command) => this.#button(deployment, command))),
             history,
         );
     }
@@ -182,7 +183,7 @@ export class DeploymentsView {
         });
 
         [...part(".orders").children].forEach((button, i) => {
-            const { label, question, applies } = COMMANDS[i];
+            const { label, question, applies } = this.commands[i];
             button.hidden = !applies(deployment);
             button.dataset.label = label(deployment);
             button.dataset.question = question?.(deployment) ?? "";

@@ -1,0 +1,151 @@
+package dev.banyan.server.access;
+
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.jwk.JWKSet;
+import com.nimbusds.jose.jwk.source.ImmutableJWKSet;
+import com.nimbusds.jose.proc.BadJOSEException;
+import com.nimbusds.jose.proc.JWSVerificationKeySelector;
+import com.nimbusds.jose.proc.SecurityContext;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
+import com.nimbusds.jwt.proc.DefaultJWTProcessor;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies OIDC ID tokens against the {@link OidcTrust} of a grant. Thread-safe; no method blocks. */
+final class IdTokens {
+    /** Only public-key algorithms: with HMAC, the issuer's public key would serve as the secret. */
+    private static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
+            JWSAlgorithm.RS256,
+            JWSAlgorithm.RS384,
+            JWSAlgorithm.RS512,
+            JWSAlgorithm.PS256,
+            JWSAlgorithm.PS384,
+            JWSAlgorithm.PS512,
+            JWSAlgorithm.ES256,
+            JWSAlgorithm.ES384,
+            JWSAlgorithm.ES512);
+
+    /** A new token must be accepted although the node's clock is behind the issuer's. */
+    private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+
+    private final IssuerKeys keys;
+    private final InstantSource clock;
+
+    IdTokens(IssuerKeys keys, InstantSource clock) {
+        this.keys = keys;
+        this.clock = clock;
+    }
+
+    /** Returns the claims of a token that the grant accepts. Fails as {@link Authenticator#openSession} does. */
+    CompletionStage<JWTClaimsSet> verify(Grant grant, String jwt) {
+        OidcTrust trust = Objects.requireNonNull(grant.oidc());
+        SignedJWT token = parse(grant, jwt);
+        Optional<JWTClaimsSet> signed =
+                keys.cached(trust.issuer(), IssuerKeys.FRESH_TIME).flatMap(cached -> signedClaims(token, cached));
+        CompletionStage<JWTClaimsSet> claims = signed.isPresent()
+                ? CompletableFuture.completedStage(signed.get())
+                : withCurrentKeys(grant, trust.issuer(), token);
+        return claims.thenApply(verified -> accepted(grant, trust, verified));
+    }
+
+    private static SignedJWT parse(Grant grant, String jwt) {
+        SignedJWT token;
+        String issuer;
+        try {
+            token = SignedJWT.parse(jwt.strip());
+            issuer = token.getJWTClaimsSet().getIssuer();
+        } catch (ParseException | RuntimeException e) {
+            throw refusal(grant, "is not a signed JWT");
+        }
+        if (!ALGORITHMS.contains(token.getHeader().getAlgorithm())) {
+            throw refusal(grant, "is not signed with RSA or ECDSA");
+        }
+        if (!Objects.requireNonNull(grant.oidc()).issuer().equals(issuer)) {
+            throw refusal(grant, "is from another issuer, " + quoted(issuer));
+        }
+        return token;
+    }
+
+    /** The issuer may have rotated its keys. */
+    private CompletionStage<JWTClaimsSet> withCurrentKeys(Grant grant, String issuer, SignedJWT token) {
+        return keys.download(issuer)
+                .handle((current, failure) -> failure == null
+                        ? signedClaims(token, current).orElseThrow(() -> refusal(grant, "is not signed by its issuer"))
+                        : keys.cached(issuer, IssuerKeys.STALE_TIME)
+                                .flatMap(stale -> signedClaims(token, stale))
+                                .orElseThrow(() -> failure instanceof CompletionException wrapped
+                                        ? wrapped
+                                        : new CompletionException(failure)));
+    }
+
+    private static Optional<JWTClaimsSet> signedClaims(SignedJWT token, JWKSet keys) {
+        DefaultJWTProcessor<SecurityContext> processor = new DefaultJWTProcessor<>();
+        processor.setJWSKeySelector(new JWSVerificationKeySelector<>(ALGORITHMS, new ImmutableJWKSet<>(keys)));
+        // They are checked afterwards, so that a refusal can name the claim.
+        processor.setJWTClaimsSetVerifier((claims, context) -> {});
+        try {
+            return Optional.of(processor.process(token, null));
+        } catch (BadJOSEException | JOSEException e) {
+            return Optional.empty();
+        }
+    }
+
+    private JWTClaimsSet accepted(Grant grant, OidcTrust trust, JWTClaimsSet claims) {
+        Instant now = clock.instant();
+        if (claims.getExpirationTime() == null) {
+            throw refusal(grant, "has no expiry");
+        }
+        if (!now.isBefore(claims.getExpirationTime().toInstant())) {
+            throw refusal(grant, "expired at " + claims.getExpirationTime().toInstant());
+        }
+        if (claims.getNotBeforeTime() != null
+                && now.plus(CLOCK_TOLERANCE).isBefore(claims.getNotBeforeTime().toInstant())) {
+            throw refusal(grant, "is not valid yet; check the node's clock");
+        }
+        if (!claims.getAudience().contains(trust.audience())) {
+            throw refusal(
+                    grant, "is for the audience " + quoted(claims.getAudience()) + ", not " + quoted(trust.audience()));
+        }
+        for (Map.Entry<String, List<String>> required : trust.claims().entrySet()) {
+            Object value = claims.getClaim(required.getKey());
+            if (!matches(required.getValue(), value)) {
+                // Every customer of the issuer can get this far, so the patterns are not revealed.
+                throw refusal(
+                        grant,
+                        "of " + quoted(claims.getSubject()) + " does not match the grant: its claim "
+                                + quoted(required.getKey()) + " is " + (value == null ? "missing" : quoted(value)));
+            }
+        }
+        return claims;
+    }
+
+    /** An array, such as a list of groups, matches if any element does. */
+    private static boolean matches(List<String> patterns, @Nullable Object value) {
+        if (value instanceof List<?> elements) {
+            return elements.stream().anyMatch(element -> matches(patterns, element));
+        }
+        return (value instanceof String || value instanceof Number || value instanceof Boolean)
+                && Wildcards.anyMatches(patterns, value.toString());
+    }
+
+    private static String quoted(@Nullable Object value) {
+        return "'" + PlainText.of(value == null ? "" : value.toString()) + "'";
+    }
+
+    private static UnauthenticatedException refusal(Grant grant, String why) {
+        return new UnauthenticatedException(grant.name(), "the ID token " + why);
+    }
+}

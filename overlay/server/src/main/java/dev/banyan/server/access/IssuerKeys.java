@@ -1,0 +1,174 @@
+package dev.banyan.server.access;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.nimbusds.jose.jwk.JWKSet;
+import dev.banyan.overlay.FetchOptions;
+import dev.banyan.overlay.fetch.origin.Origin;
+import dev.banyan.overlay.fetch.origin.OriginAnswer;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.text.ParseException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Downloads and caches the signing keys of the OIDC issuers that grants name. Each issuer has at most one download at a
+ * time, which all waiting requests share. Thread-safe; no method blocks.
+ */
+public final class IssuerKeys {
+    /** A key that the issuer has withdrawn is accepted for this long at most. */
+    static final Duration FRESH_TIME = Duration.ofMinutes(5);
+
+    /** The same while the issuer is unreachable. */
+    static final Duration STALE_TIME = Duration.ofHours(1);
+
+    /** Anyone can cause a download, by presenting a token with an unknown key. */
+    static final Duration DOWNLOAD_INTERVAL = Duration.ofSeconds(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(IssuerKeys.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration WARNING_INTERVAL = Duration.ofMinutes(1);
+    private static final int DOCUMENT_BYTES_MAX = 256 << 10;
+    private static final int OK = 200;
+
+    private final Supplier<Origin> client;
+    private final Executor blocking;
+    private final InstantSource clock;
+    private final Map<String, Issuer> issuers = new ConcurrentHashMap<>();
+
+    /** @param client applies the node's proxies and CAs */
+    public IssuerKeys(Supplier<Origin> client, Executor blocking, InstantSource clock) {
+        this.client = client;
+        this.blocking = blocking;
+        this.clock = clock;
+    }
+
+    /** Returns the cached keys if they are younger than the given time. */
+    Optional<JWKSet> cached(String issuer, Duration ageMax) {
+        return issuer(issuer).cached(ageMax);
+    }
+
+    /** Downloads the keys, as soon as the rate limit allows. Fails with an {@link IssuerUnavailableException}. */
+    CompletionStage<JWKSet> download(String issuer) {
+        return issuer(issuer).download();
+    }
+
+    private Issuer issuer(String url) {
+        return issuers.computeIfAbsent(url, Issuer::new);
+    }
+
+    private final class Issuer {
+        private final String url;
+        private @Nullable JWKSet keys;
+        private Instant downloaded = Instant.EPOCH;
+        private Instant attempted = Instant.EPOCH;
+        private Instant warned = Instant.EPOCH;
+        private @Nullable CompletableFuture<JWKSet> result;
+
+        /** A download can outlast its timeout. */
+        private boolean isRunning;
+
+        Issuer(String url) {
+            this.url = url;
+        }
+
+        synchronized Optional<JWKSet> cached(Duration ageMax) {
+            return Optional.ofNullable(keys).filter(known -> since(downloaded).compareTo(ageMax) < 0);
+        }
+
+        synchronized CompletionStage<JWKSet> download() {
+            if (result == null || !isRunning) {
+                isRunning = true;
+                long waitMillis = DOWNLOAD_INTERVAL.minus(since(attempted)).toMillis();
+                result = CompletableFuture.supplyAsync(
+                                this::run,
+                                CompletableFuture.delayedExecutor(waitMillis, TimeUnit.MILLISECONDS, blocking))
+                        .orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .exceptionally(this::unavailable);
+            }
+            return result;
+        }
+
+        private JWKSet run() {
+            try {
+                JWKSet fetched = fetch(url);
+                synchronized (this) {
+                    keys = fetched;
+                    downloaded = clock.instant();
+                }
+                return fetched;
+            } catch (IOException | ParseException e) {
+                throw new CompletionException(e);
+            } finally {
+                synchronized (this) {
+                    attempted = clock.instant();
+                    isRunning = false;
+                }
+            }
+        }
+
+        private synchronized JWKSet unavailable(Throwable failure) {
+            Throwable cause =
+                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+            if (since(warned).compareTo(WARNING_INTERVAL) >= 0) {
+                warned = clock.instant();
+                LOG.warn(
+                        "cannot obtain the keys of the OIDC issuer {}: {}",
+                        url,
+                        PlainText.of(cause.getMessage() == null ? cause.toString() : cause.getMessage()));
+            }
+            throw new IssuerUnavailableException(cause);
+        }
+
+        /** A clock that is set back must not make keys fresh for longer. */
+        private Duration since(Instant time) {
+            return Duration.between(time, clock.instant()).abs();
+        }
+    }
+
+    private JWKSet fetch(String issuer) throws IOException, ParseException {
+        URI discovery = URI.create(issuer.replaceFirst("/$", "") + "/.well-known/openid-configuration");
+        JsonNode configuration = AccessDirectory.JSON.readTree(get(discovery));
+        if (!configuration.path("issuer").asText().equals(issuer)) {
+            throw new IOException(discovery + " names the issuer " + configuration.get("issuer")
+                    + "; create the grant with exactly that value");
+        }
+        URI keys = Origin.requireUri(configuration.path("jwks_uri").asText());
+        if (!Origin.isSameServer(discovery, keys)) {
+            throw new IOException("its keys are on another server, at " + keys);
+        }
+        return JWKSet.parse(get(keys)).toPublicJWKSet();
+    }
+
+    private String get(URI uri) throws IOException {
+        try (OriginAnswer answer = client.get().ask(uri, FetchOptions.defaults(), "GET")) {
+            if (!answer.responses().stream()
+                    .allMatch(
+                            response -> Origin.isSameServer(uri, response.url().toUri()))) {
+                throw new IOException(uri + " redirects to another server");
+            }
+            if (answer.status() != OK) {
+                throw new IOException(uri + " responded with status " + answer.status());
+            }
+            byte[] body = answer.body().readNBytes(DOCUMENT_BYTES_MAX + 1);
+            if (body.length > DOCUMENT_BYTES_MAX) {
+                throw new IOException(uri + " exceeds " + DOCUMENT_BYTES_MAX + " bytes");
+            }
+            return new String(body, StandardCharsets.UTF_8);
+        }
+    }
+}

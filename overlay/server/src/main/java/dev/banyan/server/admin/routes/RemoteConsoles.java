@@ -1,0 +1,78 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.admin.console.ConsoleSessions;
+import dev.banyan.server.admin.console.ConsoleSessions.Proof;
+import dev.banyan.server.admin.console.ConsoleSessions.Scope;
+import dev.banyan.server.admin.console.SessionKey;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.StreamSupport;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.headers.Cookie;
+import org.apache.pekko.http.javadsl.model.headers.HttpCookie;
+import org.apache.pekko.http.javadsl.model.headers.SameSite;
+
+/** The console sessions of the remote port. Each caller has its own, so that its logins cannot evict those of others. Thread-safe. */
+final class RemoteConsoles {
+    private static final int CALLERS_MAX = 256;
+
+    /** Browsers accept such a cookie only over TLS, and not from another host of the domain. */
+    private final String cookieName = "__Host-" + new ConsoleSessions().cookieName();
+
+    /** Oldest login first. */
+    private final Map<Caller, ConsoleSessions> byCaller = new LinkedHashMap<>();
+
+    /** A session that has just begun. */
+    record Login(Caller caller, HttpCookie cookie, String key) {}
+
+    synchronized String newCode(Caller caller) {
+        ConsoleSessions sessions = Optional.ofNullable(byCaller.remove(caller)).orElseGet(ConsoleSessions::new);
+        byCaller.put(caller, sessions);
+        if (byCaller.size() > CALLERS_MAX) {
+            byCaller.remove(byCaller.keySet().iterator().next());
+        }
+        return sessions.newCode(Scope.ALL);
+    }
+
+    /** Empty if the code is unknown, used or too old. */
+    synchronized Optional<Login> open(String code) {
+        for (Map.Entry<Caller, ConsoleSessions> entry : byCaller.entrySet()) {
+            Optional<Proof> proof = entry.getValue().open(code).map(ConsoleSessions.Opened::proof);
+            if (proof.isPresent()) {
+                HttpCookie cookie = HttpCookie.create(cookieName, proof.get().cookie())
+                        .withPath("/")
+                        .withMaxAge(ConsoleSessions.SESSION_LIFETIME.toSeconds())
+                        .withSecure(true)
+                        .withHttpOnly(true)
+                        .withSameSite(SameSite.Strict);
+                return Optional.of(new Login(entry.getKey(), cookie, proof.get().key()));
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the caller whose session the request proves. Its grant may have been removed since. */
+    synchronized Optional<Caller> caller(HttpRequest request) {
+        return proof(request)
+                .flatMap(proof -> byCaller.entrySet().stream()
+                        .filter(entry -> entry.getValue().scope(proof).isPresent())
+                        .map(Map.Entry::getKey)
+                        .findFirst());
+    }
+
+    synchronized void end(HttpRequest request) {
+        proof(request).ifPresent(proof -> byCaller.values().forEach(sessions -> sessions.end(proof)));
+    }
+
+    private Optional<Proof> proof(HttpRequest request) {
+        return SessionKey.key(request)
+                .flatMap(key -> request.getHeader(Cookie.class).stream()
+                        .flatMap(header ->
+                                StreamSupport.stream(header.getCookies().spliterator(), false))
+                        .filter(cookie -> cookie.name().equals(cookieName))
+                        .map(cookie -> new Proof(cookie.value(), key))
+                        .findFirst());
+    }
+}

@@ -1,0 +1,25 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.server.access.Caller;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** Remembers which grant has started a transfer. Thread-safe. */
+final class TransferOwners {
+    /** More than the node keeps reports of. */
+    private static final int TRANSFERS_MAX = 4096;
+
+    /** Oldest first. */
+    private final Map<String, String> grantIds = new LinkedHashMap<>();
+
+    synchronized void add(Caller caller, String transferId) {
+        grantIds.put(transferId, caller.grant().id());
+        if (grantIds.size() > TRANSFERS_MAX) {
+            grantIds.remove(grantIds.keySet().iterator().next());
+        }
+    }
+
+    synchronized boolean isOwner(Caller caller, String transferId) {
+        return caller.grant().id().equals(grantIds.get(transferId));
+    }
+}
