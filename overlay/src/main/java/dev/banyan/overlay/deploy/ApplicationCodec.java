@@ -4,6 +4,7 @@ import dev.banyan.overlay.DeployHook;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.digest.FieldReader;
+import java.nio.charset.StandardCharsets;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +21,7 @@ final class ApplicationCodec {
     /** Reads the fields of {@link Application#write}, and applies the limits of {@link DeployOptions}. */
     static Application read(FieldReader in) {
         Map<DeployHook, List<String>> hooks = new EnumMap<>(DeployHook.class);
-        in.list(
-                        DeployHook.values().length,
-                        one -> Map.entry(DeployHook.ofKey(one.text()), one.texts(DeployOptions.HOOK_BYTES_MAX)))
+        in.list(DeployHook.values().length, one -> Map.entry(DeployHook.ofKey(one.text()), command(one)))
                 .forEach(hook -> hooks.put(hook.getKey(), hook.getValue()));
         List<Application.Image> images =
                 in.list(DeployOptions.IMAGES_MAX, one -> new Application.Image(one.text(), one.text()));
@@ -30,6 +29,11 @@ final class ApplicationCodec {
                 .withHooks(hooks)
                 .withImages(images.stream().map(Application.Image::toString).toList());
         return new Application(byKey(hooks), images);
+    }
+
+    /** A script may contain line breaks, which {@link FieldReader#text} refuses. */
+    private static List<String> command(FieldReader in) {
+        return in.list(DeployOptions.HOOK_BYTES_MAX, word -> new String(word.bytes(), StandardCharsets.UTF_8));
     }
 
     static SortedMap<String, List<String>> byKey(Map<DeployHook, List<String>> hooks) {

@@ -65,6 +65,8 @@ final class MemberPrograms {
     private Map<String, String> variables(Content version, String previous, boolean isRollback) {
         Map<String, String> variables = new HashMap<>(images.variables(version.application()));
         variables.put("BANYAN_ENVIRONMENT", Environments.text(environment.get()));
+        // The invocation names only the files, because the success of the hook is recorded with them.
+        variables.put("BANYAN_DIGEST", version.version());
         variables.put("BANYAN_PREVIOUS_DIGEST", previous);
         variables.put("BANYAN_ROLLBACK", String.valueOf(isRollback));
         return variables;
@@ -74,7 +76,7 @@ final class MemberPrograms {
         return new Invocation(
                 intent.author(),
                 versions.path(),
-                installed.content().version(),
+                installed.content().files().version(),
                 variables(installed.content(), installed.previous(), installed.rollback()));
     }
 
@@ -240,7 +242,8 @@ final class MemberPrograms {
         Map<String, String> variables = variables(version, previous, false);
         inBackground("prepare the migration of", failure -> done.accept(failure, true), () -> {
             variables.put("BANYAN_PATH", versions.prepare(version, intent).toString());
-            Invocation invocation = new Invocation(intent.author(), versions.path(), version.version(), variables);
+            Invocation invocation = new Invocation(
+                    intent.author(), versions.path(), version.files().version(), variables);
             run(
                     Follower.Program.BEFORE_ROLLOUT,
                     invocation.of(program(Follower.Program.BEFORE_ROLLOUT, version)),

@@ -3,6 +3,8 @@ package dev.banyan.overlay.deploy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Assignment;
 import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.Content;
@@ -27,6 +29,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
@@ -117,6 +120,75 @@ class LedgerCodecTest {
     @Test
     void aStoredRecordOfFormatOneIsReadWhole() {
         assertThat(LedgerCodec.decode(Base64.getMimeDecoder().decode(STORED))).isEqualTo(entry(1, 2));
+    }
+
+    private static Content withApplication(String seed, String hook, int imageCount) {
+        return content(seed)
+                .with(new Application(
+                        new TreeMap<>(Map.of("activate", List.of("/bin/sh", "-ec", hook))),
+                        IntStream.range(0, imageCount)
+                                .mapToObj(index -> new Application.Image(
+                                        "team/shop-" + index, "sha256:" + Sha256.hex(seed + index)))
+                                .toList()));
+    }
+
+    @Test
+    void aStoredRecordWithHooksAndImagesIsReadWholeAndKeepsItsVersionId() {
+        byte[] stored = Base64.getMimeDecoder().decode("""
+                AAAAE2Jhbnlhbi1kZXBsb3ltZW50IDMAAAIreJx1k11qFEEQgDdZYwJBFPPk2x7AJd3T/0JIHhKDIJsQjeCTVndXuaObnbA7Ro8g
+                eBGP4C08gw+CeAqrs7u6WbRgqOr6m69qejqdzq0LqMcd1tNhc8l6rTOTou+JmyLZd/vw6PTpyUu2NuP7epT77Fz7/O3HsBRtPK4/
+                9krW1qQZ4d4HjGzfgcvLUZ2grZvxdbC03oLU1lfQItvd0mw31uPdaenS7WNitV0cE5y2MGnnRdstwsVuAe0LPh5Ph1AZ+yhhgBzQ
+                aieFcU4rF9GhTQoMRJCOz9mGrKROGWLKwnk0ythkdQbyBelARUqVDSZoJKtDVXlu6nSEKAQJXSGlILOBlCxFRCVB+Qq9yLpS3lMZ
+                40CqQEFxUAdf5SzBcg1lZ0B65sNgtApKBJ28ShmTIe0YxJqA2lgXZ4vv/uwsSRn7QFROZGBYSEZqUiJiQuO8B+8gu+iZkcmdzSLz
+                4MTZOlpJMWkyGK7hfKWY2khMNqbggQCVgCgDMmd2Uhf27DXlbLwzFBjXhKiCDeR5Y/+Cu7/4yg/bGid7b5pRXsIu8mBubH9deHY+
+                zfSv13PH+iJSrdSu/71ji9Bmec7OB4Mng+OV7Ov09RXnRrlp39++unqxP/lyw1syd+q+Id5ktJYoeUvKL/Nz2EZvY+UUkdKUUIbV
+                l87tDd5B+RH+gNxth9gbNs27HkE9wjzP2xo3vRbiCJdSZ/s5Hzw7Pz09OXt+dNj5n3QXxm9CWbDG
+                """);
+        Content version = withApplication("v1", "bin/restart", 1);
+
+        assertThat(LedgerCodec.decode(stored)).isEqualTo(entry(new Ledger(List.of(generation(1, version, 2)))));
+        assertThat(version.version()).isEqualTo("15b55cc27088e9dbc61cb343fc19b3344302c49b42e8ac0c7c8f73b832c80205");
+    }
+
+    @Test
+    void onlyARecordWithHooksOrImagesHasATagThatEarlierReleasesIgnore() {
+        Ledger hooked = new Ledger(List.of(generation(1, withApplication("v1", "true", 0), 2)));
+
+        assertThat(new FieldReader(LedgerCodec.encode(entry(hooked))).text()).isEqualTo("banyan-deployment 3");
+        assertThat(new FieldReader(LedgerCodec.encode(entry(1, 2))).text()).isEqualTo("banyan-deployment 1");
+    }
+
+    @Test
+    void theRecordStillFitsAfterManyVersionsWithTheLargestHooksAndMostImages() {
+        Ledger ledger = Ledger.EMPTY;
+        Random random = new Random(1);
+        for (int number = 1; number <= 40; number++) {
+            byte[] noise = new byte[1480];
+            random.nextBytes(noise);
+            Generation next = generation(
+                    number,
+                    withApplication("v" + number, Base64.getEncoder().encodeToString(noise), DeployOptions.IMAGES_MAX),
+                    2);
+            Progress progress = next.progress();
+            ledger = ledger.with(new Generation(
+                    next.intent()
+                            .with(STRATEGY, new Intent.Details(ledger.stable(), "", "role=web", false, Sharing.NONE)),
+                    new Progress(
+                            progress.turn(),
+                            Progress.Phase.COMPLETE,
+                            0,
+                            false,
+                            progress.waves(),
+                            progress.targets(),
+                            List.of(),
+                            progress.migration())));
+        }
+
+        assertThat(LedgerCodec.decode(LedgerCodec.encode(entry(ledger)))
+                        .ledger()
+                        .stable()
+                        .assignments())
+                .hasSize(2);
     }
 
     /** Has every field of format 2, and a generation without them. */

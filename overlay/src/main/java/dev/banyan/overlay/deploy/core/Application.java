@@ -63,7 +63,10 @@ public record Application(SortedMap<String, List<String>> hooks, List<Image> ima
     public FieldWriter write(FieldWriter out) {
         return out.list(
                         List.copyOf(hooks.entrySet()),
-                        (fields, hook) -> fields.text(hook.getKey()).texts(hook.getValue()))
+                        (fields, hook) -> fields.text(hook.getKey())
+                                .list(
+                                        hook.getValue(),
+                                        (words, word) -> words.bytes(word.getBytes(StandardCharsets.UTF_8))))
                 .list(images, (fields, image) -> fields.text(image.repository()).text(image.digest()));
     }
 

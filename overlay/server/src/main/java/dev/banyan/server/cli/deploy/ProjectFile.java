@@ -128,6 +128,7 @@ record ProjectFile(Path file, Config config) {
                         .resolve());
         project.name();
         project.hooks();
+        project.images();
         parse(project.common());
         project.environments().values().forEach(ProjectFile::parse);
         return project;

@@ -231,11 +231,13 @@ final class NodeSetup {
         return Declaration.of(link.advertised(link.port()), Section.at(existing, ""));
     }
 
-    /** Checks the labels, before a token is spent. */
+    /** Checks the labels and name patterns, before a token is spent. */
     void checkLabels() {
         NodeSettings.of(OverlaySettings.load()
                 .withName("any")
                 .with("banyan.labels", options.labels)
+                .with("banyan.state-directory", stateDirectory().toString())
+                .with("banyan.deploy.application-hooks", options.applicationHooks)
                 .config());
     }
 
@@ -261,6 +263,12 @@ final class NodeSetup {
             throw new CommandFailedException(
                     "node " + name + " is already set up with another address or other labels; edit " + file
                             + " to change them, or pass --directory for a second node; if the machine is a clone, run 'banyan node reset' first");
+        }
+        if (!Section.at(existing, "deploy")
+                .texts("application-hooks", List.of())
+                .containsAll(options.applicationHooks)) {
+            throw new CommandFailedException("node " + name
+                    + " is already set up; set banyan.deploy.application-hooks in " + file + ", and restart it");
         }
     }
 
@@ -312,6 +320,11 @@ final class NodeSetup {
             lines.add(deployers.stream()
                     .map(NodeSetup::quoted)
                     .collect(Collectors.joining(", ", "deploy.from = [", "]")));
+        }
+        if (!options.applicationHooks.isEmpty()) {
+            lines.add(options.applicationHooks.stream()
+                    .map(NodeSetup::quoted)
+                    .collect(Collectors.joining(", ", "deploy.application-hooks = [", "]")));
         }
         lines.addAll(more);
         append(lines);

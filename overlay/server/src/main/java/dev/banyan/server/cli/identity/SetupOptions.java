@@ -31,6 +31,14 @@ public final class SetupOptions {
     Map<String, String> labels = new LinkedHashMap<>();
 
     @Option(
+            names = "--application-hooks",
+            paramLabel = "PATTERN",
+            split = ",",
+            description =
+                    "Run the hooks that the deployments with these names bring, such as 'shop*' or '*'. Their deployers can then run any code as the node's user.")
+    List<String> applicationHooks = List.of();
+
+    @Option(
             names = "--directory",
             paramLabel = "DIR",
             description =

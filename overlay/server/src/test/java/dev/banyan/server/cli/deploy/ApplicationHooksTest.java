@@ -43,9 +43,9 @@ class ApplicationHooksTest {
         cluster.close();
     }
 
-    /** A command that appends a line to the application's log. */
+    /** A script of two lines that appends a line to the application's log. */
     private static String log(String line) {
-        return "\"\"\"echo " + line + " >>" + root + "/$BANYAN_NAME.log \"\"\"";
+        return "\"\"\"set -u\r\n\techo " + line + " >>" + root + "/$BANYAN_NAME.log \"\"\"";
     }
 
     private static List<String> logged(String name) throws IOException {

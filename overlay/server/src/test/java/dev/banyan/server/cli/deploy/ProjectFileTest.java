@@ -38,6 +38,11 @@ class ProjectFileTest {
     @CsvSource({
         "environments.live.cannary = 1, unknown option",
         "interval = soon, soon",
+        "hooks.activte = restart, unknown hook",
+        "hooks.activate = [], must begin with a program",
+        "hooks = restart, hooks",
+        "environments.live.hooks.activate = restart, top level",
+        "images = [Shop], Shop",
         "environments = [live], environments"
     })
     void aMistakeIsReportedWithItsLine(String line, String message) throws IOException {
