@@ -28,6 +28,8 @@ import dev.banyan.server.cli.inspect.StatusCommand;
 import dev.banyan.server.cli.inspect.TopicsCommand;
 import dev.banyan.server.cli.inspect.TreeCommand;
 import dev.banyan.server.cli.inspect.WhyCommand;
+import dev.banyan.server.cli.login.LoginCommand;
+import dev.banyan.server.cli.login.LogoutCommand;
 import dev.banyan.server.cli.messaging.AnswerCommand;
 import dev.banyan.server.cli.messaging.AskCommand;
 import dev.banyan.server.cli.messaging.PublishCommand;
@@ -94,6 +96,8 @@ public final class Main implements Runnable {
                         .with("token", TokenCommand.class)
                         .with("join", JoinCommand.class)
                         .with("access", AccessCommand.class)
+                        .with("login", LoginCommand.class)
+                        .with("logout", LogoutCommand.class)
                         .with("node", NodeCommand.class)
                         .with("revoke", RevokeCommand.class)
                         .with("reload", ReloadCommand.class)

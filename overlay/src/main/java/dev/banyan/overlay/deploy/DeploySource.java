@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.buffer.BufferPools;
 import dev.banyan.overlay.bulk.disk.Digests;
@@ -7,9 +8,7 @@ import dev.banyan.overlay.bulk.disk.DirectoryCopy;
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.LockedFile;
 import dev.banyan.overlay.bulk.disk.SourceContent;
-import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
-import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.RecipientSet;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
@@ -20,13 +19,11 @@ import dev.banyan.overlay.deploy.core.Inspection;
 import dev.banyan.overlay.digest.FieldWriter;
 import dev.banyan.overlay.durable.AtomicFile;
 import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.release.manifest.DirectoryContent;
 import dev.banyan.overlay.release.manifest.ManifestEntry;
 import dev.banyan.overlay.release.manifest.ManifestReader;
+import dev.banyan.overlay.release.manifest.RawNames;
 import dev.banyan.overlay.release.receive.Activation;
 import dev.banyan.overlay.release.receive.ReceivedDirectories;
-import dev.banyan.overlay.release.scan.AttributeCheck;
-import dev.banyan.overlay.release.scan.DirectoryScan;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.release.store.ContentId;
 import dev.banyan.overlay.release.store.SharedPaths;
@@ -52,11 +49,21 @@ final class DeploySource implements Closeable {
     private static final int CHUNK_BYTES = 256 * 1024;
     private static final int FINGERPRINT_DIGITS = 32;
 
+    /** Opens the content of a deployment. */
+    @FunctionalInterface
+    interface Opener {
+        DeploySource open(String name, DeployOptions options) throws IOException;
+    }
+
     private final SentDirectory scanned;
     private final String file;
     private final List<String> shared;
 
-    private DeploySource(SentDirectory scanned, String file, List<String> shared) {
+    /** Empty for an upload. */
+    private final Optional<Path> original;
+
+    private DeploySource(SentDirectory scanned, String file, List<String> shared, Optional<Path> original) {
+        this.original = original;
         this.scanned = scanned;
         this.file = file;
         this.shared = shared;
@@ -85,32 +92,56 @@ final class DeploySource implements Closeable {
                             options.keepVersions(),
                             manifest),
                     "",
-                    shared);
+                    shared,
+                    Optional.of(path));
         }
+        SentDirectory scanned = SentDirectory.ofFile(path, options.withOwners(), options.keepVersions(), manifest);
         try {
-            // For its explanation of a file that is missing, unreadable or no regular file.
-            SourceFile.open(path, FileOpener.SYSTEM).close();
-            if (!shared.isEmpty()) {
-                throw new StoreException(
-                        StoreException.Kind.IO,
-                        "cannot deploy " + path + " with shared paths: it is a single file; deploy its directory");
-            }
-            Path real = path.toRealPath();
-            DirectoryScan.Found found = DirectoryScan.ofFile(real, options.withOwners(), manifest);
-            DirectoryContent content = DirectoryContent.of(
-                    Objects.requireNonNull(real.getParent()),
-                    manifest,
-                    found.contentBytes(),
-                    FileOpener.SYSTEM,
-                    () -> {});
-            DirectoryHeader header = DirectoryHeader.of(
-                    found.version(), content.manifestBytes(), options.keepVersions(), options.withOwners());
-            String name = TransferHeader.requireFileName(String.valueOf(real.getFileName()));
-            return new DeploySource(
-                    new SentDirectory(content, header, AttributeCheck.ofFile(real), Optional.empty()), name, shared);
-        } catch (IOException | IllegalArgumentException e) {
+            return ofFile(scanned, shared, path, Optional.of(path));
+        } catch (IOException e) {
             manifest.close();
             throw e;
+        }
+    }
+
+    /** Validates an upload. The file system is not consulted. */
+    static DeploySource of(UploadedVersion upload, DirectoryOptions options, List<String> shared) throws IOException {
+        SentDirectory scanned = SentDirectory.ofStream(
+                upload.stream(), upload.manifestBytes(), options.withOwners(), options.keepVersions(), upload.notes());
+        return upload.singleFile()
+                ? ofFile(scanned, shared, upload.stream().path(), Optional.empty())
+                : new DeploySource(scanned, "", shared, Optional.empty());
+    }
+
+    private static DeploySource ofFile(SentDirectory scanned, List<String> shared, Path shown, Optional<Path> original)
+            throws IOException {
+        if (!shared.isEmpty()) {
+            throw new StoreException(
+                    StoreException.Kind.IO,
+                    "cannot deploy " + shown + " with shared paths: it is a single file; deploy its directory");
+        }
+        ManifestReader entries = scanned.entries();
+        entries.next();
+        ManifestEntry file = entries.next();
+        if (file.kind() != ManifestEntry.Kind.FILE || entries.hasNext()) {
+            throw ManifestReader.damaged("it must describe exactly one regular file");
+        }
+        try {
+            String name =
+                    TransferHeader.requireFileName(RawNames.toPath(file.path()).toString());
+            return new DeploySource(scanned, name, shared, original);
+        } catch (IllegalArgumentException e) {
+            throw new StoreException(
+                    StoreException.Kind.NAME_REFUSED, "cannot deploy " + shown + ": " + e.getMessage(), e);
+        }
+    }
+
+    /** Fails if a parent of one of these shared paths is a link or a file. */
+    void requireParents(List<String> paths) throws IOException {
+        if (original.isPresent()) {
+            SharedPaths.requireParents(original.get(), paths);
+        } else if (file.isEmpty()) {
+            SharedPaths.requireParents(scanned.entries(), paths);
         }
     }
 
@@ -136,7 +167,7 @@ final class DeploySource implements Closeable {
         SourceContent content = scanned.content();
         long manifestBytes = scanned.header().manifestBytes();
         ContentId id = new ContentId();
-        for (ManifestReader entries = new ManifestReader(content::read, 0, manifestBytes, 0); entries.hasNext(); ) {
+        for (ManifestReader entries = scanned.entries(); entries.hasNext(); ) {
             ManifestEntry entry = entries.next();
             id.add(Unpooled.wrappedBuffer(new FieldWriter()
                     .text(entry.kind().name())

@@ -132,6 +132,11 @@ public final class DeploymentService {
         return rollouts.takeovers();
     }
 
+    /** The commands for versions that remote clients have uploaded. */
+    public UploadedDeployments uploads() {
+        return new UploadedDeployments(context);
+    }
+
     /** The commands and queries. */
     public Deployments api() {
         return new DeploymentsView(context, commands, queries, savings, Optional.empty(), Optional.empty());

@@ -162,6 +162,15 @@ record DeploymentsView(
         return result(() -> commands.plan(commands.path(source), call(deployed(name), "deploy"), options));
     }
 
+    CompletionStage<DeploymentStatus> deploy(UploadedVersion upload, String name, DeployOptions options) {
+        return command(
+                () -> deployed(name), key -> commands.deploy(commands.upload(upload), call(key, "deploy"), options));
+    }
+
+    CompletionStage<DeploymentPlan> plan(UploadedVersion upload, String name, DeployOptions options) {
+        return result(() -> commands.plan(commands.upload(upload), call(deployed(name), "deploy"), options));
+    }
+
     @Override
     public CompletionStage<DeploymentStatus> promote(
             String name, String from, Optional<String> version, DeployOptions options) {

@@ -23,7 +23,6 @@ import dev.banyan.overlay.deploy.core.WavePlanner;
 import dev.banyan.overlay.group.Callbacks;
 import dev.banyan.overlay.records.core.RecordTable;
 import dev.banyan.overlay.release.core.VersionId;
-import dev.banyan.overlay.release.store.SharedPaths;
 import dev.banyan.overlay.text.NameList;
 import dev.banyan.overlay.text.UnreachableNote;
 import java.io.IOException;
@@ -259,7 +258,25 @@ final class OperatorCommands {
 
     /** A file or directory on this node. */
     Origin path(Path path) {
-        return (request, isDryRun) -> CompletableFuture.supplyAsync(() -> read(path, request, isDryRun), Callbacks.POOL)
+        return reading(
+                path,
+                (name, options) -> DeploySource.open(
+                        path,
+                        options.directory(),
+                        options.shared(),
+                        context.host().temporaryFile(name)));
+    }
+
+    /** The upload of a remote client. */
+    Origin upload(UploadedVersion upload) {
+        return reading(
+                upload.stream().path(),
+                (name, options) -> DeploySource.of(upload, options.directory(), options.shared()));
+    }
+
+    private Origin reading(Path shown, DeploySource.Opener opener) {
+        return (request, isDryRun) -> CompletableFuture.supplyAsync(
+                        () -> read(shown, opener, request, isDryRun), Callbacks.POOL)
                 .thenCompose(
                         build -> isDryRun ? CompletableFuture.completedFuture(build) : withBase(request.key(), build));
     }
@@ -276,22 +293,19 @@ final class OperatorCommands {
                 .orElseGet(() -> CompletableFuture.completedFuture(build));
     }
 
-    private Build read(Path path, Request request, boolean isDryRun) {
+    private Build read(Path path, DeploySource.Opener opener, Request request, boolean isDryRun) {
         String name = request.key().name();
         DeployOptions options = request.options();
         ApplicationChoice choice = choice(request);
         Application application = choice.ofBuild(options);
-        try (DeploySource source = DeploySource.open(
-                path, options.directory(), options.shared(), context.host().temporaryFile(name))) {
+        try (DeploySource source = opener.open(name, options)) {
             if (source.contentBytes() == 0) {
                 throw new OverlayException(
                         "cannot deploy " + path + ": it is empty; check the build and the exclude patterns");
             }
-            SharedPaths.requireParents(
-                    path,
-                    commands(request.key(), request.survey())
-                            .sharing(options.shared(), options.unshared())
-                            .shared());
+            source.requireParents(commands(request.key(), request.survey())
+                    .sharing(options.shared(), options.unshared())
+                    .shared());
             String fingerprint = isDryRun ? "" : source.fingerprint();
             Content content = isDryRun
                     ? source.identify()

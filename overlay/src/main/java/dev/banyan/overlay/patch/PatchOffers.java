@@ -8,6 +8,7 @@ import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.group.GroupHost;
 import dev.banyan.overlay.transfers.PatchHandler;
 import dev.banyan.overlay.transfers.TransferWiring;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,6 +39,14 @@ final class PatchOffers implements PatchHandler.Offers {
     @Override
     public boolean hasSent(String name) {
         return !stored.sent(name).isEmpty();
+    }
+
+    @Override
+    public Optional<SourceContent> lastSent(String name) throws IOException {
+        List<Base> sent = stored.sent(name);
+        return sent.isEmpty()
+                ? Optional.empty()
+                : Optional.of(sent.get(0).opener().open());
     }
 
     @Override

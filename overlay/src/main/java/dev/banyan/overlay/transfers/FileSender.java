@@ -29,6 +29,7 @@ import dev.banyan.overlay.release.scan.AttributeCheck;
 import dev.banyan.overlay.release.scan.SentDirectory;
 import dev.banyan.overlay.text.UnreachableNote;
 import dev.banyan.tree.protocol.NodeId;
+import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -148,6 +149,38 @@ public final class FileSender implements ReleaseSender {
             outgoing.note(AttributeCheck.ofFile(file));
         }
         return transfer;
+    }
+
+    /**
+     * Sends content that a client has uploaded. The transfer closes it; the caller does if this fails.
+     *
+     * @param directory present if the content is the validated stream of a directory
+     * @param notes warnings for the user
+     */
+    public Transfer sendUploaded(
+            String fileName,
+            SourceContent content,
+            Optional<DirectoryHeader> directory,
+            List<String> notes,
+            SendOptions options) {
+        requireMember(fileName);
+        RecipientSet recipients = recipients(fileName, options);
+        OutgoingTransfer transfer;
+        if (directory.isPresent()) {
+            long stamp = options.rehearsal() ? 0 : stamps.next(fileName, recipients.members());
+            transfer = beginDirectory(
+                    fileName, content, new TransferKind.Release(directory.get(), stamp), recipients, options);
+        } else {
+            long stamp = options.rehearsal() ? 0 : fileStamp();
+            transfer = beginFile(fileName, content, content.metadata(), stamp, recipients, options);
+        }
+        transfer.note(notes);
+        return transfer;
+    }
+
+    /** See {@link PatchHandler.Offers#lastSent}. */
+    public Optional<SourceContent> lastSent(String fileName) throws IOException {
+        return patches.lastSent(fileName);
     }
 
     /** Adds a note that names the failed members that might otherwise be recipients of a new transfer. */

@@ -9,8 +9,10 @@ import dev.banyan.overlay.bulk.transfer.MemberState;
 import dev.banyan.overlay.bulk.transfer.TransferCore;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
 import dev.banyan.overlay.bulk.transfer.TransferId;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 
 /** Adds patches to the transfers of a session. On the group's event loop, except where noted. */
 public interface PatchHandler {
@@ -25,6 +27,11 @@ public interface PatchHandler {
         /** Whether this node retains a sent version of the name. */
         default boolean hasSent(String name) {
             return false;
+        }
+
+        /** Opens the newest retained version that was sent under this name or its family. The caller closes it. Blocks. */
+        default Optional<SourceContent> lastSent(String name) throws IOException {
+            return Optional.empty();
         }
 
         /** Offers patches for a file or a release, and retains it as a base. The content stays open until its transfer ends. */

@@ -17,8 +17,12 @@ import java.util.Optional;
  * @param host address to listen on
  * @param addresses {@code host:port} at which clients reach the port; 1 to 8
  * @param supplied the files of a certificate that replaces the node's
+ * @param uploadBytesMax the size limit of one upload
  */
-public record RemoteSettings(String host, int port, List<String> addresses, Optional<Supplied> supplied) {
+public record RemoteSettings(
+        String host, int port, List<String> addresses, Optional<Supplied> supplied, long uploadBytesMax) {
+    private static final long UPLOAD_BYTES_DEFAULT = 16L << 30;
+    private static final long UPLOAD_BYTES_MAX = 256L << 30;
     private static final int ADDRESSES_MAX = 8;
 
     /** PEM files, which may be one file. */
@@ -51,7 +55,8 @@ public record RemoteSettings(String host, int port, List<String> addresses, Opti
                         : addresses.stream()
                                 .map(address -> address(remote, address, port))
                                 .toList(),
-                supplied(remote)));
+                supplied(remote),
+                remote.bytesBetween(1, UPLOAD_BYTES_MAX, "upload-limit", UPLOAD_BYTES_DEFAULT)));
     }
 
     /** Throws a {@link com.typesafe.config.ConfigException} unless the node has a certificate, and a supplied one is usable. */

@@ -38,6 +38,7 @@ public final class Console {
     private final PrintStream out;
     private final PrintStream err;
     private final Features features;
+    private final Map<String, String> environment;
     private final BooleanSupplier outIsPipe;
     private final LongSupplier unreadBytes;
     private volatile boolean progressShown;
@@ -74,15 +75,22 @@ public final class Console {
     }
 
     public Console(OutputStream out, OutputStream err, Features features) {
-        this(out, err, features, () -> false, () -> 0);
+        this(out, err, features, Map.of());
+    }
+
+    /** @param environment the variables that select a remote node */
+    public Console(OutputStream out, OutputStream err, Features features, Map<String, String> environment) {
+        this(out, err, features, environment, () -> false, () -> 0);
     }
 
     private Console(
             OutputStream out,
             OutputStream err,
             Features features,
+            Map<String, String> environment,
             BooleanSupplier outIsPipe,
             LongSupplier unreadBytes) {
+        this.environment = environment;
         this.unreadBytes = unreadBytes;
         this.out = new PrintStream(out, true, features.charset());
         this.err = new PrintStream(err, true, features.charset());
@@ -105,8 +113,14 @@ public final class Console {
                 new FileOutputStream(FileDescriptor.out),
                 new FileOutputStream(FileDescriptor.err),
                 Features.of(System.getProperties(), System.getenv()),
+                System.getenv(),
                 () -> stdoutType() == PIPE || stdoutType() == SOCKET,
                 () -> unreadBytes(stdout));
+    }
+
+    /** The environment variables of the command. */
+    public Map<String, String> environment() {
+        return environment;
     }
 
     private static int stdoutType() {

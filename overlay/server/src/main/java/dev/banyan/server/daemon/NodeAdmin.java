@@ -15,10 +15,8 @@ import dev.banyan.overlay.records.RecordCodec;
 import dev.banyan.overlay.records.core.DurableRecord;
 import dev.banyan.overlay.status.NodeStatus;
 import dev.banyan.server.admin.AdminBackend;
-import dev.banyan.server.admin.ImageBackend;
 import dev.banyan.server.admin.StorageBackend;
 import dev.banyan.server.admin.TopicBackend;
-import dev.banyan.server.admin.TransferBackend;
 import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.Health;
 import dev.banyan.server.admin.json.JournalEntry;
@@ -28,6 +26,7 @@ import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
 import dev.banyan.server.admin.json.TreeReport;
 import dev.banyan.server.admin.json.WhyReport;
+import dev.banyan.server.image.NodeImages;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -47,14 +46,14 @@ final class NodeAdmin implements AdminBackend {
 
     private final OverlayNode node;
     private final GroupMember group;
-    private final ImageBackend images;
+    private final NodeImages images;
     private final Supplier<ReloadReport> reload;
-    private final TransferBackend transfers;
+    private final NodeTransfers transfers;
     private final TopicBackend topics;
     private final HealthProbe health;
 
     /** @param reload reloads the configuration; may block */
-    NodeAdmin(OverlayNode node, GroupMember group, ImageBackend images, Supplier<ReloadReport> reload) {
+    NodeAdmin(OverlayNode node, GroupMember group, NodeImages images, Supplier<ReloadReport> reload) {
         this.node = node;
         this.group = group;
         this.images = images;
@@ -232,7 +231,7 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public TransferBackend transfers() {
+    public NodeTransfers transfers() {
         return transfers;
     }
 
@@ -247,7 +246,7 @@ final class NodeAdmin implements AdminBackend {
     }
 
     @Override
-    public ImageBackend images() {
+    public NodeImages images() {
         return images;
     }
 

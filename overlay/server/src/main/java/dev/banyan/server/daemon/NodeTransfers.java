@@ -7,6 +7,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.ReleaseVersion;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.Transfer;
 import dev.banyan.overlay.TransferStatus;
 import dev.banyan.overlay.bulk.transfer.TransferId;
 import dev.banyan.overlay.fetch.origin.OriginException;
@@ -138,6 +139,11 @@ final class NodeTransfers implements TransferBackend {
                 file.toString(),
                 name.orElse(String.valueOf(file.getFileName())),
                 options);
+    }
+
+    /** Registers the transfer of an upload, which has just started. */
+    SendReport track(Transfer transfer, String name, SendOptions options) {
+        return sent.remember(transfer, "the upload of " + name, name, options);
     }
 
     @Override

@@ -17,6 +17,7 @@ import dev.banyan.server.access.http.RemoteRoute;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.admin.routes.RemoteGateway;
+import dev.banyan.server.upload.UploadLimits;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
 import java.time.Duration;
@@ -66,6 +67,7 @@ final class RemotePort {
                         new IssuerKeys(node.origins()::origin, node.origins().blocking(), InstantSource.system()),
                         InstantSource.system()),
                 new AuditLog(directory),
+                NodeUploads.start(node, backend, new UploadLimits(settings.uploadBytesMax())),
                 this::features);
     }
 

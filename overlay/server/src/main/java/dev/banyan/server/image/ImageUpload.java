@@ -72,11 +72,29 @@ final class ImageUpload implements ImageBackend.Upload {
     @Override
     public synchronized PushReport finish() {
         try {
+            Path archive = archive();
+            long bytes = Files.size(archive);
+            return finish(Files.newInputStream(archive, StandardOpenOption.DELETE_ON_CLOSE), bytes, Long.MAX_VALUE);
+        } catch (IOException e) {
+            throw new OverlayException("the node cannot read the archive in " + directory + ": " + e.getMessage(), e);
+        } finally {
+            close();
+        }
+    }
+
+    /**
+     * As {@link #finish()}, for an archive that is stored elsewhere. Closes the stream.
+     *
+     * @param unpackedBytesMax the limit of its uncompressed size
+     */
+    synchronized PushReport finish(InputStream archive, long archiveBytes, long unpackedBytesMax) {
+        try {
             ArchiveFiles files;
-            long archiveBytes = Files.size(archive());
-            room().require(archiveBytes);
-            try (InputStream in = Files.newInputStream(archive(), StandardOpenOption.DELETE_ON_CLOSE)) {
-                files = ArchiveFiles.read(in, directory, archiveBytes + Math.max(0, budget.spareBytes(directory)));
+            try (archive) {
+                Files.createDirectories(directory);
+                room().require(archiveBytes);
+                long roomBytes = archiveBytes + Math.max(0, budget.spareBytes(directory));
+                files = ArchiveFiles.read(archive, directory, Math.min(roomBytes, unpackedBytesMax));
             }
             room().close();
             return push.apply(ImageArchive.of(files, directory, request.image(), request.tags()));

@@ -14,6 +14,7 @@ import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.mirror.pushed.PushedName;
+import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -50,6 +51,21 @@ public final class NodeImages implements ImageBackend {
 
     @Override
     public Upload upload(ImageRequest request, Consumer<String> permit) {
+        return newUpload(request, permit);
+    }
+
+    /**
+     * Pushes an archive that is already on this node. Blocks.
+     *
+     * @param unpackedBytesMax the limit of its uncompressed size
+     * @param permit as in {@link #upload(ImageRequest, Consumer)}
+     */
+    public PushReport push(
+            InputStream archive, long bytes, long unpackedBytesMax, ImageRequest request, Consumer<String> permit) {
+        return newUpload(request, permit).finish(archive, bytes, unpackedBytesMax);
+    }
+
+    private ImageUpload newUpload(ImageRequest request, Consumer<String> permit) {
         ImageCommands.Options options =
                 new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
         return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, budget, archive -> {

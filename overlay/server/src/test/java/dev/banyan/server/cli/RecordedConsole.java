@@ -4,6 +4,7 @@ import dev.banyan.server.cli.Console.Features;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.Map;
 
 /** A console whose output a test can read. */
 public final class RecordedConsole {
@@ -12,9 +13,9 @@ public final class RecordedConsole {
     private final Charset charset;
     private final Console console;
 
-    private RecordedConsole(Features features) {
+    private RecordedConsole(Features features, Map<String, String> environment) {
         charset = features.charset();
-        console = new Console(out, err, features);
+        console = new Console(out, err, features, environment);
     }
 
     /** Nobody watches. */
@@ -28,7 +29,12 @@ public final class RecordedConsole {
     }
 
     public static RecordedConsole of(Features features) {
-        return new RecordedConsole(features);
+        return new RecordedConsole(features, Map.of());
+    }
+
+    /** As {@link #piped}, for a command with these environment variables. */
+    public static RecordedConsole with(Map<String, String> environment) {
+        return new RecordedConsole(new Features(false, false, 80, false, StandardCharsets.UTF_8), environment);
     }
 
     public Console console() {

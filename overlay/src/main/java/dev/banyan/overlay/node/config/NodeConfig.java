@@ -163,6 +163,7 @@ public final class NodeConfig {
         defaults.put(ROOT + ".remote.host", "");
         defaults.put(ROOT + ".remote.key", "");
         defaults.put(ROOT + ".remote.port", 0);
+        defaults.put(ROOT + ".remote.upload-limit", 16L << 30);
         return defaults;
     }
 

@@ -2,14 +2,23 @@ package dev.banyan.overlay.release.scan;
 
 import dev.banyan.overlay.bulk.disk.FileOpener;
 import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.release.manifest.DirectoryContent;
+import dev.banyan.overlay.release.manifest.ManifestIndex;
+import dev.banyan.overlay.release.manifest.ManifestReader;
 import dev.banyan.overlay.signing.ReleaseSignature;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -22,6 +31,8 @@ import java.util.Optional;
  */
 public record SentDirectory(
         SourceContent content, DirectoryHeader header, List<String> notes, Optional<ReleaseSignature> signature) {
+    private static final int BLOCK_BYTES = 64 * 1024;
+
     /**
      * Reads all names of a directory.
      *
@@ -60,5 +71,59 @@ public record SentDirectory(
             }
             throw failure;
         }
+    }
+
+    /**
+     * Scans a regular file as a directory that contains only this file. A symbolic link is followed.
+     *
+     * @param manifest an empty file, which is closed with the content or if this fails
+     */
+    public static SentDirectory ofFile(Path file, boolean withOwners, int keepVersions, FileChannel manifest)
+            throws IOException {
+        try {
+            // For its explanation of a file that is missing, unreadable or no regular file.
+            SourceFile.open(file, FileOpener.SYSTEM).close();
+            Path real = file.toRealPath();
+            DirectoryScan.Found found = DirectoryScan.ofFile(real, withOwners, manifest);
+            DirectoryContent content = DirectoryContent.of(
+                    Objects.requireNonNull(real.getParent()),
+                    manifest,
+                    found.contentBytes(),
+                    FileOpener.SYSTEM,
+                    () -> {});
+            DirectoryHeader header =
+                    DirectoryHeader.of(found.version(), content.manifestBytes(), keepVersions, withOwners);
+            return new SentDirectory(content, header, AttributeCheck.ofFile(real), Optional.empty());
+        } catch (IOException | IllegalArgumentException e) {
+            manifest.close();
+            throw e;
+        }
+    }
+
+    /**
+     * Validates the stream of a directory that another machine has scanned. No name in it reaches the file system.
+     *
+     * @param stream the manifest, followed by the contents of all files; stays open if this fails
+     * @param manifestBytes 1 to the size of the stream
+     * @throws StoreException if the manifest is malformed, or does not describe the stream
+     */
+    public static SentDirectory ofStream(
+            SourceContent stream, long manifestBytes, boolean withOwners, int keepVersions, List<String> notes)
+            throws IOException {
+        ManifestIndex.of(stream::read, manifestBytes, stream.sizeBytes() - manifestBytes);
+        MessageDigest version = Sha256.create();
+        ByteBuf block = Unpooled.buffer(BLOCK_BYTES);
+        for (long position = 0; position < manifestBytes; position += BLOCK_BYTES) {
+            stream.read(position, (int) Math.min(BLOCK_BYTES, manifestBytes - position), block.clear());
+            version.update(block.nioBuffer());
+        }
+        DirectoryHeader header =
+                DirectoryHeader.of(HexFormat.of().formatHex(version.digest()), manifestBytes, keepVersions, withOwners);
+        return new SentDirectory(stream, header, notes, Optional.empty());
+    }
+
+    /** Reads the manifest from its first entry, which is the directory itself. */
+    public ManifestReader entries() {
+        return new ManifestReader(content::read, 0, header.manifestBytes(), 0);
     }
 }

@@ -4,6 +4,9 @@ import dev.banyan.overlay.bulk.disk.CommitGuard;
 import dev.banyan.overlay.bulk.disk.StoreException;
 import dev.banyan.overlay.bulk.disk.StoredName;
 import dev.banyan.overlay.durable.AtomicFile;
+import dev.banyan.overlay.release.manifest.ManifestEntry;
+import dev.banyan.overlay.release.manifest.ManifestReader;
+import dev.banyan.overlay.release.manifest.RawNames;
 import dev.banyan.overlay.storage.ContentIndex;
 import java.io.File;
 import java.io.IOException;
@@ -109,6 +112,18 @@ public record SharedPaths(Path holder) {
                 if (Files.exists(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)
                         && !Files.isDirectory(files.resolve(parent), LinkOption.NOFOLLOW_LINKS)) {
                     throw notDirectory(Path.of(path), parent);
+                }
+            }
+        }
+    }
+
+    /** As {@link #requireParents(Path, List)}, for a version that is not on disk. */
+    public static void requireParents(ManifestReader entries, List<String> paths) throws IOException {
+        while (!paths.isEmpty() && entries.hasNext()) {
+            ManifestEntry entry = entries.next();
+            for (String path : paths) {
+                if (entry.kind() != ManifestEntry.Kind.DIRECTORY && path.startsWith(entry.text() + "/")) {
+                    throw notDirectory(Path.of(path), RawNames.toPath(entry.path()));
                 }
             }
         }

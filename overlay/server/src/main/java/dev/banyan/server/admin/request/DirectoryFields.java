@@ -27,6 +27,19 @@ public record DirectoryFields(
                 .withOwners(owners.orElse(false));
     }
 
+    /** Omits the patterns, which the client has applied. */
+    static DirectoryFields ofUpload(DirectoryOptions options) {
+        return of(options.withExclude(List.of()).withInclude(List.of()));
+    }
+
+    DirectoryOptions uploadOptions() {
+        if (exclude.isPresent() || include.isPresent()) {
+            throw new BadRequestException(
+                    "the fields 'exclude' and 'include' do not apply to an upload; omit those files from it");
+        }
+        return options();
+    }
+
     static DirectoryOptions keeping(Optional<Integer> versions) {
         try {
             return versions.map(DirectoryOptions.defaults()::withKeepVersions).orElse(DirectoryOptions.defaults());

@@ -7,6 +7,7 @@ import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.admin.AdminFiles;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.upload.UploadException;
 import dev.banyan.tree.config.Durations;
 import java.util.Map;
 import java.util.TreeMap;
@@ -128,6 +129,10 @@ final class ErrorResponses extends AllDirectives {
     }
 
     private static HttpResponse conflict(OverlayException rejection) {
+        if (rejection instanceof UploadException upload) {
+            return Responses.json(
+                    StatusCodes.get(upload.reason().status()), body(upload, String.valueOf(upload.getMessage())));
+        }
         return Responses.json(
                 isForbidden(rejection) ? StatusCodes.FORBIDDEN : StatusCodes.CONFLICT,
                 body(rejection, String.valueOf(rejection.getMessage())));
@@ -137,8 +142,14 @@ final class ErrorResponses extends AllDirectives {
         return cause instanceof ForbiddenException || cause instanceof OutsideLimitException;
     }
 
-    /** The JSON of a failure, with a code if the client should repeat the request. */
+    /** The JSON of a failure, with a code if a client must recognise it. */
     static Map<String, String> body(Throwable failure, String message) {
+        if (cause(failure) instanceof UploadException upload) {
+            return new TreeMap<>(Map.of("code", upload.reason().code(), "error", message));
+        }
+        if (isShutdown(failure)) {
+            return new TreeMap<>(Map.of("code", "unavailable", "error", message));
+        }
         return cause(failure) instanceof DeploymentBusyException
                 ? new TreeMap<>(Map.of("code", "busy", "error", message))
                 : Map.of("error", message);

@@ -5,6 +5,7 @@ import dev.banyan.server.access.Authenticator;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.access.RemoteTls;
 import dev.banyan.server.access.http.RemoteRoute;
+import dev.banyan.server.upload.UploadCommands;
 import java.util.List;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -15,6 +16,7 @@ public final class RemoteGateway {
     private final RemoteTls tls;
     private final Authenticator authenticator;
     private final AuditLog audit;
+    private final UploadCommands uploads;
     private final Function<ActorSystem<?>, List<RemoteRoute>> features;
     private final RemoteConsoles consoles = new RemoteConsoles();
     private final TransferOwners transfers = new TransferOwners();
@@ -25,11 +27,13 @@ public final class RemoteGateway {
             RemoteTls tls,
             Authenticator authenticator,
             AuditLog audit,
+            UploadCommands uploads,
             Function<ActorSystem<?>, List<RemoteRoute>> features) {
         this.settings = settings;
         this.tls = tls;
         this.authenticator = authenticator;
         this.audit = audit;
+        this.uploads = uploads;
         this.features = features;
     }
 
@@ -51,6 +55,10 @@ public final class RemoteGateway {
 
     Function<ActorSystem<?>, List<RemoteRoute>> features() {
         return features;
+    }
+
+    UploadCommands uploads() {
+        return uploads;
     }
 
     RemoteConsoles consoles() {

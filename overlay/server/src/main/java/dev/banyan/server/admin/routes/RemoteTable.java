@@ -43,9 +43,13 @@ final class RemoteTable {
         DeferredResponses deferred = new DeferredResponses(settings, streams);
         routes.addAll(logins(new RemoteLogins(remote)));
         routes.add(members(new StateRoutes(settings, backend, streams)));
-        routes.addAll(deployments(new RemoteDeployments(backend, new DeploymentRoutes(backend, deferred, streams))));
+        DeploymentRoutes deployments = new DeploymentRoutes(backend, deferred, streams);
+        routes.addAll(deployments(new RemoteDeployments(backend, deployments)));
         routes.addAll(images(new RemoteImages(backend, new ImageRoutes(system, backend, deferred, streams))));
-        routes.addAll(transfers(new RemoteTransfers(backend, new SendRoutes(backend, streams), remote.transfers())));
+        RemoteTransfers transfers = new RemoteTransfers(backend, new SendRoutes(backend, streams), remote.transfers());
+        routes.addAll(transfers(transfers));
+        routes.addAll(new UploadRoutes(system, remote.uploads(), deferred).routes());
+        routes.addAll(new UploadCommandRoutes(remote.uploads(), deployments, transfers).routes());
         routes.addAll(remote.features().apply(system));
     }
 

@@ -31,7 +31,6 @@ import java.util.Optional;
  * request. Not thread-safe.
  */
 public final class AdminClient {
-    private final NodeAddress address;
     private final AdminConnection connection;
 
     record Events(List<JournalEntry> entries) {
@@ -51,8 +50,16 @@ public final class AdminClient {
     record Revocations(List<RevocationLine> revocations) {}
 
     public AdminClient(NodeAddress address) {
-        this.address = address;
-        this.connection = new AdminConnection(address);
+        this(new LocalConnection(address));
+    }
+
+    AdminClient(AdminConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Whether the node is reached through its remote port, which offers only some calls. */
+    public boolean isRemote() {
+        return connection.remote().isPresent();
     }
 
     public TransferClient transfers() {
@@ -77,12 +84,12 @@ public final class AdminClient {
 
     /** Returns the {@code host:port} of the admin API. */
     public String address() {
-        return address.hostAndPort();
+        return connection.address();
     }
 
-    /** Returns a path in the node's state directory, which only the node's user can read. */
+    /** Returns a path in a private directory: the node's state directory, or that of the stored login. */
     public Path stateFile(String name) {
-        return address.tokenFile().resolveSibling(name);
+        return connection.stateFile(name);
     }
 
     /** Returns whether anything responds at the address, healthy or not. */
@@ -115,7 +122,7 @@ public final class AdminClient {
     /** Fills in the members' relays, which stay unknown if the tree cannot be queried. Makes no request if none needs a relay. */
     public List<MemberLine> withRelays(List<MemberLine> members) {
         try {
-            return members.stream().anyMatch(MemberLine::needsRelay)
+            return !isRemote() && members.stream().anyMatch(MemberLine::needsRelay)
                     ? MemberLine.withRelaysFrom(tree(), members)
                     : members;
         } catch (CommandFailedException e) {

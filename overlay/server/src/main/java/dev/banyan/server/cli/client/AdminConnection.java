@@ -1,49 +1,24 @@
 package dev.banyan.server.cli.client;
 
-import dev.banyan.server.admin.request.RequestWriter;
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
-import dev.banyan.tree.config.Durations;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.HttpURLConnection;
-import java.net.URI;
-import java.net.URISyntaxException;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.net.http.HttpResponse.BodyHandlers;
-import java.net.http.HttpTimeoutException;
 import java.net.http.WebSocket;
-import java.net.http.WebSocketHandshakeException;
-import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends authenticated requests to a node's admin API, and turns failures into messages for the user. A {@code target} is an encoded path
+ * Sends authenticated requests to a node's admin API or remote port, and turns failures into messages for the user. A {@code target} is an encoded path
  * with an optional query. A {@code body} is a request record; it is declared as {@code Object} so that bytecode verification
  * does not load every record at start-up. Not thread-safe.
  */
-final class AdminConnection {
+abstract class AdminConnection {
     /** Longer than a node needs for any response. */
     static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(15);
-
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
-
-    private final NodeAddress address;
-    private final PlainHttp http = new PlainHttp(CONNECT_TIMEOUT, RESPONSE_TIMEOUT);
-
-    /** Created on first use, because it is slow to start. */
-    private @Nullable HttpClient streamingClient;
-
-    private @Nullable String token;
 
     record ErrorBody(String error) {
         ErrorBody {
@@ -52,10 +27,6 @@ final class AdminConnection {
     }
 
     private record EmptyBody() {}
-
-    AdminConnection(NodeAddress address) {
-        this.address = address;
-    }
 
     <T> T get(String target, Class<T> type) {
         return call(target, null, type);
@@ -81,15 +52,18 @@ final class AdminConnection {
 
     private <T> T deferred(String target, @Nullable Object body, Class<T> type) {
         try {
-            PlainHttp.Response response = exchange(target, body);
-            String json = response.body().stripLeading();
-            if (json.startsWith("{\"error\":")) {
-                throw rejection(response.status(), json);
-            }
-            return read(response, type);
+            return readDeferred(exchange(target, body), type);
         } catch (IOException e) {
             throw unreachable(e);
         }
+    }
+
+    <T> T readDeferred(PlainHttp.Response response, Class<T> type) {
+        String json = response.body().stripLeading();
+        if (json.startsWith("{\"error\":")) {
+            throw rejection(response.status(), json);
+        }
+        return read(response, type);
     }
 
     private <T> T call(String target, @Nullable Object body, Class<T> type) {
@@ -98,82 +72,6 @@ final class AdminConnection {
         } catch (IOException e) {
             throw unreachable(e);
         }
-    }
-
-    /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
-    PlainHttp.Response exchange(String target, @Nullable Object body) throws IOException {
-        return http.request(uri(target), token(), body == null ? null : RequestWriter.write((Record) body));
-    }
-
-    /** Like {@link #exchange}, but leaves the response body to the caller. A zero {@code readTimeout} means none. */
-    StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
-            throws IOException {
-        return http.open(uri(target), token(), RequestWriter.write((Record) body), readTimeout, headers);
-    }
-
-    /** Returns normally if anything responds at the address. Needs no token. */
-    void probe() throws IOException {
-        http.request(uri("/health"), null, null);
-    }
-
-    /**
-     * Opens a response that continues for as long as the node runs.
-     *
-     * @param name describes the stream in error messages
-     */
-    LineStream lines(String target, String name) {
-        HttpRequest request = HttpRequest.newBuilder(uri(target))
-                .header("Authorization", "Bearer " + token())
-                .GET()
-                .build();
-        try {
-            HttpResponse<InputStream> response =
-                    await(streamingClient().sendAsync(request, BodyHandlers.ofInputStream()));
-            if (response.statusCode() / 100 != 2) {
-                try (InputStream body = response.body()) {
-                    throw rejection(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
-                }
-            }
-            return new LineStream(response.body(), name + " from " + address.hostAndPort());
-        } catch (IOException e) {
-            throw unreachable(e);
-        }
-    }
-
-    WebSocket webSocket(String target, WebSocket.Listener listener) {
-        URI uri = URI.create("ws" + uri(target).toString().substring("http".length()));
-        CompletableFuture<WebSocket> opening = streamingClient()
-                .newWebSocketBuilder()
-                .header("Authorization", "Bearer " + token())
-                .buildAsync(uri, listener);
-        try {
-            return await(opening);
-        } catch (WebSocketHandshakeException e) {
-            if (e.getResponse().statusCode() == HttpURLConnection.HTTP_BAD_METHOD) {
-                throw new CommandFailedException(
-                        "the node at " + address.hostAndPort()
-                                + " runs an older release that does not support this; restart it with the same release as this command",
-                        e);
-            }
-            Object body = e.getResponse().body();
-            throw rejection(e.getResponse().statusCode(), body instanceof String text ? text : "");
-        } catch (IOException e) {
-            throw unreachable(e);
-        }
-    }
-
-    /**
-     * Has no connect timeout, because the JDK's includes the start of the client and, for a WebSocket, the node's response. Both can be slow
-     * on a busy machine. {@link #await} limits the whole request.
-     */
-    private HttpClient streamingClient() {
-        if (streamingClient == null) {
-            streamingClient = HttpClient.newBuilder()
-                    .version(HttpClient.Version.HTTP_1_1)
-                    .proxy(HttpClient.Builder.NO_PROXY)
-                    .build();
-        }
-        return streamingClient;
     }
 
     <T> T read(PlainHttp.Response response, Class<T> type) {
@@ -187,83 +85,60 @@ final class AdminConnection {
         }
     }
 
-    CommandFailedException rejection(int status, String body) {
-        try {
-            if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
-                return new CommandFailedException("the node at " + address.hostAndPort() + " rejected the token in "
-                        + address.tokenFile()
-                        + ", which belongs to another node or to an earlier run of this one; check that "
-                        + address.config() + " is the configuration of the node at that address");
-            }
-            String error = Json.read(body, ErrorBody.class).error();
-            boolean isOlder =
-                    error.startsWith("unknown parameter") || error.startsWith("the body has an unknown field");
-            return new CommandFailedException("the node at " + address.hostAndPort()
-                    + (isOlder ? " is older than this command; upgrade or restart it. It" : "") + " returned an error: "
-                    + error);
-        } catch (IOException e) {
-            return notANode(status, e);
-        }
+    /** As {@link #get}, for the progress of something that is known to exist. */
+    <T> T poll(String target, Class<T> type) {
+        return get(target, type);
     }
 
-    private CommandFailedException notANode(int status, IOException e) {
+    /** Present if the node is reached through its remote port. */
+    Optional<RemoteConnection> remote() {
+        return Optional.empty();
+    }
+
+    /** Returns the {@code host:port} in use. */
+    abstract String address();
+
+    /** Returns a path in a directory that only this user can read. */
+    abstract Path stateFile(String name);
+
+    /** Returns the response whatever its status. Posts {@code body} as JSON, or sends a GET if it is null. */
+    abstract PlainHttp.Response exchange(String target, @Nullable Object body) throws IOException;
+
+    /** Like {@link #exchange}, but leaves the response body to the caller. A zero {@code readTimeout} means none. */
+    StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
+            throws IOException {
+        throw localOnly();
+    }
+
+    /** Returns normally if anything responds at the address. Needs no token. */
+    void probe() throws IOException {
+        throw localOnly();
+    }
+
+    /**
+     * Opens a response that continues for as long as the node runs.
+     *
+     * @param name describes the stream in error messages
+     */
+    LineStream lines(String target, String name) {
+        throw localOnly();
+    }
+
+    WebSocket webSocket(String target, WebSocket.Listener listener) {
+        throw localOnly();
+    }
+
+    private static CommandFailedException localOnly() {
         return new CommandFailedException(
-                address.hostAndPort() + " is not a Banyan admin API (unexpected response, HTTP " + status
-                        + "); check banyan.admin.port in " + address.config(),
-                e);
+                "the remote port does not support this command; run it on the machine of a node");
     }
 
-    CommandFailedException unreachable(IOException e) {
-        String why = e.getMessage() == null ? "" : " (" + e.getMessage() + ")";
-        return new CommandFailedException(
-                "no response from " + address.hostAndPort() + why + ", the admin address in " + address.config()
-                        + "; if the node is not running, " + address.howToStart(),
-                e);
-    }
+    /** The node has responded with an error. */
+    abstract CommandFailedException rejection(int status, String body);
 
-    private static <T> T await(CompletableFuture<T> response) throws IOException {
-        try {
-            return response.get(RESPONSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
-        } catch (ExecutionException e) {
-            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
-        } catch (TimeoutException e) {
-            response.cancel(true);
-            throw new HttpTimeoutException("timed out after " + Durations.text(RESPONSE_TIMEOUT));
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new CommandFailedException("interrupted", e);
-        }
-    }
+    /** The response is not that of a node. */
+    abstract CommandFailedException notANode(int status, IOException e);
 
-    private URI uri(String target) {
-        try {
-            return new URI("http://" + address.hostAndPort() + target);
-        } catch (URISyntaxException e) {
-            throw new CommandFailedException(
-                    "'" + address.hostAndPort() + "' is not a valid address; check banyan.admin.host in "
-                            + address.config(),
-                    e);
-        }
-    }
-
-    /** If the token is unreadable and the node is not running, reports the latter, which is the likely cause. */
-    private String token() {
-        if (token == null) {
-            try {
-                token = address.token();
-            } catch (CommandFailedException unreadable) {
-                requireReachable();
-                throw unreadable;
-            }
-        }
-        return token;
-    }
-
-    private void requireReachable() {
-        try {
-            probe();
-        } catch (IOException e) {
-            throw unreachable(e);
-        }
-    }
+    /** There was no response. */
+    abstract CommandFailedException unreachable(IOException e);
 }

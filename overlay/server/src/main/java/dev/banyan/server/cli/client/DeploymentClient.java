@@ -11,6 +11,7 @@ import dev.banyan.server.admin.request.PromoteRequest;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -49,29 +50,32 @@ public final class DeploymentClient {
     }
 
     /** A deployment or a promotion that has not been sent. */
-    public final class Rollout {
-        private final String path;
-        private final Record request;
-        private final Record dryRun;
+    public interface Rollout {
+        DeploymentReport start();
 
-        private Rollout(String path, Record request, Record dryRun) {
-            this.path = path + query();
-            this.request = request;
-            this.dryRun = dryRun;
-        }
-
-        public DeploymentReport start() {
-            return connection.postDeferred(path, request, DeploymentReport.class);
-        }
-
-        public DeploymentPlan plan() {
-            return connection.postDeferred(path, dryRun, DeploymentPlan.class);
-        }
+        DeploymentPlan plan();
     }
 
-    /** Prepares a deployment. The path must be absolute. */
+    private Rollout posting(String path, Record request, Record dryRun) {
+        return new Rollout() {
+            @Override
+            public DeploymentReport start() {
+                return connection.postDeferred(path + query(), request, DeploymentReport.class);
+            }
+
+            @Override
+            public DeploymentPlan plan() {
+                return connection.postDeferred(path + query(), dryRun, DeploymentPlan.class);
+            }
+        };
+    }
+
+    /** Prepares a deployment. The path must be absolute. A remote node receives the content as an upload. */
     public Rollout deployment(Path file, String name, DeployOptions options) {
-        return new Rollout(
+        if (isRemote()) {
+            return new UploadedRollout(connection.remote().orElseThrow(), query(), file, name, options);
+        }
+        return posting(
                 "/v1/deploy",
                 DeployRequest.of(file, name, options, false),
                 DeployRequest.of(file, name, options, true));
@@ -79,10 +83,36 @@ public final class DeploymentClient {
 
     /** Prepares a promotion to this client's environment. */
     public Rollout promotion(String name, String from, Optional<String> version, DeployOptions options) {
-        return new Rollout(
+        return posting(
                 path(name) + "/promote",
                 PromoteRequest.of(from, version, options, false),
                 PromoteRequest.of(from, version, options, true));
+    }
+
+    /** Whether the node is remote, so that failed requests have already been repeated. */
+    public boolean isRemote() {
+        return connection.remote().isPresent();
+    }
+
+    /**
+     * Limits how long a remote request waits for its turn.
+     *
+     * @param limit as for following a rollout: empty for none, and zero for a command that does not follow it, which waits for its turn without a limit
+     */
+    public void waitAtMost(Optional<Duration> limit) {
+        if (isRemote() && limit.isPresent() && !limit.get().isZero()) {
+            connection.remote().orElseThrow().retries().limitTo(limit.get());
+        }
+    }
+
+    /** The part of such a limit that is left after the wait. */
+    public Optional<Duration> remaining(Optional<Duration> limit) {
+        if (!isRemote() || limit.isEmpty() || limit.get().isZero()) {
+            return limit;
+        }
+        Duration left =
+                limit.get().minus(connection.remote().orElseThrow().retries().queued());
+        return Optional.of(left.toMillis() < 1 ? Duration.ofMillis(1) : left);
     }
 
     public List<DeploymentReport> list() {
@@ -95,7 +125,7 @@ public final class DeploymentClient {
 
     /** The state of the same generation now. */
     public DeploymentReport refresh(DeploymentReport earlier) {
-        return connection.get(
+        return connection.poll(
                 path(earlier.name()) + "?generation=" + earlier.generation().id(), DeploymentReport.class);
     }
 

@@ -3,13 +3,17 @@ package dev.banyan.server.cli.client;
 import dev.banyan.server.admin.json.ImageLine;
 import dev.banyan.server.admin.json.ImageRequest;
 import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.request.PushUploadRequest;
 import dev.banyan.server.admin.request.RemoveImageRequest;
 import dev.banyan.server.cli.Json;
+import dev.banyan.server.upload.UploadDescription;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** The admin API calls for pushed images. See {@link AdminClient} for threads and errors. */
@@ -39,6 +43,9 @@ public final class ImageClient {
      * @param name describes the archive in error messages
      */
     public PushReport push(Archive archive, String name, ImageRequest request) {
+        if (connection.remote().isPresent()) {
+            return pushRemotely(archive, name, request);
+        }
         String target = "/v1/images/push?pin=" + request.pin()
                 + parameter("tags", String.join(",", request.tags()))
                 + parameter("image", request.image())
@@ -51,6 +58,24 @@ public final class ImageClient {
             out.flush();
         };
         return MessageSocket.send(connection, target, parts, ImageClient::result, "cannot push " + name);
+    }
+
+    private PushReport pushRemotely(Archive archive, String name, ImageRequest request) {
+        Function<String, Record> body = id -> new PushUploadRequest(
+                id,
+                request.tags(),
+                Optional.of(request.image()).filter(image -> !image.isEmpty()),
+                Optional.of(request.selector()).filter(selector -> !selector.isEmpty()),
+                request.keep().stream().boxed().findFirst(),
+                request.pin(),
+                Optional.of(request.maxFailures()).filter(count -> count > 0));
+        return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.PUSH, "", name)
+                .execute(
+                        () -> UploadSource.archive(name, archive),
+                        content -> ArchiveRepositories.of(content, request.tags()),
+                        "/v1/images/push",
+                        body,
+                        PushReport.class);
     }
 
     private static String parameter(String name, String value) {
@@ -87,7 +112,7 @@ public final class ImageClient {
 
     /** Asks the members about a push. With {@code byDigest}, a tag that has moved is no failure. */
     public PushReport status(String push, boolean byDigest) {
-        return connection.get(
+        return connection.poll(
                 "/v1/images/pushes/" + UrlText.segment(push) + (byDigest ? "?by=digest" : ""), PushReport.class);
     }
 

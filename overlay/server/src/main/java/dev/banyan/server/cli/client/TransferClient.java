@@ -1,5 +1,6 @@
 package dev.banyan.server.cli.client;
 
+import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.admin.json.BottleneckReport;
 import dev.banyan.server.admin.json.ReleasesReport;
@@ -12,10 +13,13 @@ import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.RecipientFields;
 import dev.banyan.server.admin.request.ReleaseRollbackRequest;
 import dev.banyan.server.admin.request.SendRequest;
+import dev.banyan.server.admin.request.SendUploadRequest;
 import dev.banyan.server.admin.request.TransferLimitRequest;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Waiting;
 import dev.banyan.server.cli.client.MessageSocket.Messages;
+import dev.banyan.server.upload.UploadDescription;
 import dev.banyan.tree.config.BitRate;
 import java.io.IOException;
 import java.io.InputStream;
@@ -67,22 +71,48 @@ public final class TransferClient {
     }
 
     /**
-     * Starts sending a file or a directory that the node reads itself.
+     * Starts sending a file or a directory. A local node reads it itself, and a remote one receives it as an upload.
      *
-     * @param file an absolute path on the node
+     * @param file an absolute path
      * @param name the name under which recipients store it; empty for its own
      */
     public SendReport send(Path file, Optional<String> name, SendOptions options) {
-        return connection.postDeferred("/v1/send", SendRequest.of(file, name, options), SendReport.class);
+        if (connection.remote().isEmpty()) {
+            return connection.postDeferred("/v1/send", SendRequest.of(file, name, options), SendReport.class);
+        }
+        if (name.isEmpty() && file.getFileName() == null) {
+            throw new CommandFailedException("cannot send " + file + ": it has no name; specify one with --name");
+        }
+        return upload(
+                () -> UploadSource.transfer(file, options.directory()),
+                name.orElse(String.valueOf(file.getFileName())),
+                options);
+    }
+
+    private SendReport upload(UploadSource.Opener source, String name, SendOptions options) {
+        return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.SEND, "", name)
+                .execute(
+                        source,
+                        content -> List.of(name),
+                        "/v1/send",
+                        id -> SendUploadRequest.of(id, options),
+                        SendReport.class);
     }
 
     /**
-     * Uploads a stream to the node, which sends it as it arrives. Returns when the stream has ended.
+     * Uploads a stream to the node, and returns when it has ended. A local node sends it as it arrives.
      *
      * @param limit each node's upload limit for this transfer
      * @param to names and labels of the recipients; empty for all members
      */
     public SendReport send(InputStream content, String name, Optional<BitRate> limit, List<String> to) {
+        if (connection.remote().isPresent()) {
+            return upload(
+                    () -> UploadSource.buffered(name, content::transferTo),
+                    name,
+                    new SendOptions(
+                            limit.map(BitRate::bitsPerSecond).orElse(0L), to, DirectoryOptions.defaults(), false));
+        }
         String target = "/v1/send?name=" + UrlText.encoded(name)
                 + limit.map(rate -> "&limit=" + UrlText.encoded(rate.toString()))
                         .orElse("") + UrlText.recipients(to);
@@ -136,6 +166,9 @@ public final class TransferClient {
 
     /** Returns every member's versions of one directory, or of all directories. */
     public ReleasesReport releases(Optional<String> directory) {
+        if (directory.isEmpty() && connection.remote().isPresent()) {
+            throw new CommandFailedException("with an access token, name the directory: 'banyan releases NAME'");
+        }
         return connection.get(
                 "/v1/releases"
                         + directory

@@ -2,6 +2,7 @@ package dev.banyan.server.cli.deploy;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.DeploymentClient;
 import dev.banyan.server.cli.options.TargetOptions;
@@ -110,6 +111,8 @@ final class DeployArguments {
                 monitor.omit(change);
             });
         }
-        monitor.follow(client, request.start(), wait.limit());
+        client.waitAtMost(wait.limit());
+        DeploymentReport started = request.start();
+        monitor.follow(client, started, client.remaining(wait.limit()));
     }
 }

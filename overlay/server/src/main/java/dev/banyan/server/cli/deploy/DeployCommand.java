@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
         description = {
             "Roll out a version, and keep members on it.",
             "All targets download FILE at once, and then switch to it and run their hooks in waves. If too many fail, the activated members return to the previous version. Members that are offline, or match the selector later, catch up on their own, even if this node is gone.",
-            "Members follow only the nodes in their banyan.deploy.from. The node copies FILE, so it must be readable by the node's user. The exit code is 0 only if the rollout has succeeded. Interrupting this command does not stop the rollout."
+            "Members follow only the nodes in their banyan.deploy.from. The node copies FILE, so it must be readable by the node's user; with BANYAN_TOKEN or 'banyan login', FILE is uploaded. The exit code is 0 only if the rollout has succeeded. Interrupting this command does not stop the rollout."
         },
         footer = {
             "banyan deploy ./dist --name shop --where role=web --canary 1 --batch 25%%",
@@ -104,7 +104,8 @@ public final class DeployCommand implements Runnable {
         }
         project.ifPresent(found -> environment = found.applyTo(spec, environment));
         DeployOptions options = arguments.options(spec, directories::options, project);
-        DeploymentClient client = node.client().deployments().in(environment);
+        DeploymentClient client =
+                node.localOrRemoteClient(console).deployments().in(environment);
         arguments.execute(
                 console,
                 new RolloutMonitor(console, new JvmSignals(), node, json),

@@ -75,7 +75,7 @@ public final class DeploymentsCommand implements Runnable {
     }
 
     DeploymentClient client() {
-        return node.client().deployments().in(environment);
+        return node.localOrRemoteClient(console).deployments().in(environment);
     }
 
     boolean namesOtherEnvironmentThan(String expected) {

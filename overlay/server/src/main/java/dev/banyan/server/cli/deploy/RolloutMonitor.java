@@ -143,6 +143,12 @@ public final class RolloutMonitor {
             try {
                 return client.refresh(report);
             } catch (CommandFailedException e) {
+                if (client.isRemote()) {
+                    throw new CommandFailedException(
+                            e.getMessage() + "; the rollout does not depend on this command, and 'banyan deployments "
+                                    + DeploymentText.arguments(report) + "' shows it",
+                            e);
+                }
                 if (errors == ERRORS_MAX) {
                     throw new CommandFailedException(
                             e.getMessage()

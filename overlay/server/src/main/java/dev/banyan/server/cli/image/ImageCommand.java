@@ -52,7 +52,7 @@ public final class ImageCommand {
             @Option(names = "--json", description = "Print a JSON array.") boolean json,
             @Mixin NodeOptions node) {
         String only = repository == null ? "" : parse(repository).repository();
-        List<ImageLine> images = node.client().images().list().stream()
+        List<ImageLine> images = node.localOrRemoteClient(console).images().list().stream()
                 .filter(image -> only.isEmpty() || image.repository().equals(only))
                 .toList();
         if (json) {
@@ -76,7 +76,7 @@ public final class ImageCommand {
             @Option(names = "--json", description = "Print a JSON object.") boolean json,
             @Mixin NodeOptions node) {
         PushedName name = parse(image);
-        ImageClient client = node.client().images();
+        ImageClient client = node.localOrRemoteClient(console).images();
         ImageLine found = client.list().stream()
                 .filter(one -> one.repository().equals(name.repository())
                         && List.of(one.tag(), one.digest()).contains(name.reference()))
@@ -115,7 +115,7 @@ public final class ImageCommand {
             @Option(names = "--json", description = "Print the removed images as a JSON array.") boolean json,
             @Mixin NodeOptions node) {
         parse(image);
-        List<ImageLine> removed = node.client().images().remove(image, allTags);
+        List<ImageLine> removed = node.localOrRemoteClient(console).images().remove(image, allTags);
         if (json) {
             console.printJson(removed);
         } else {

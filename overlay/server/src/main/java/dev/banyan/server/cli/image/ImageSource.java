@@ -47,6 +47,8 @@ final class ImageSource {
                 TarArchiveEntry entry =
                         new TarArchiveEntry(layout.relativize(file).toString());
                 entry.setSize(Files.size(file));
+                // The same layout gives the same archive, so that its upload can resume.
+                entry.setModTime(0);
                 tar.putArchiveEntry(entry);
                 Files.copy(file, tar);
                 tar.closeArchiveEntry();

@@ -117,7 +117,7 @@ final class PushCommand implements Runnable {
     public void run() {
         ImageRequest request = request();
         ImageClient.Archive archive = ImageSource.of(file);
-        ImageClient client = node.client().images();
+        ImageClient client = node.localOrRemoteClient(console).images();
         PushReport pushed = client.push(archive, file.toString().equals("-") ? "stdin" : file.toString(), request);
         pushed.notes().forEach(note -> console.note("banyan: " + note));
         if (!json) {

@@ -5,7 +5,6 @@ import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.tree.config.Durations;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -42,15 +41,14 @@ public final class ConsoleCommand implements Runnable {
 
     @Override
     public void run() {
-        AdminClient client = node.client();
+        AdminClient client = node.localOrRemoteClient(console);
         ConsoleCode code = client.consoleCode(readOnly);
-        String address = "http://" + client.address() + code.path();
+        String address = (client.isRemote() ? "https://" : "http://") + client.address() + code.path();
         console.print(address);
         List<String> opener = noBrowser || !console.outIsTerminal()
                 ? List.of()
                 : Browser.opener(System.getProperty("os.name", ""), System.getenv());
-        Path page = client.stateFile("console.html");
-        if (opener.isEmpty() || !Browser.open(opener, page, address)) {
+        if (opener.isEmpty() || !Browser.open(opener, client.stateFile("console.html"), address)) {
             console.note("open this single-use URL in a browser within "
                     + Durations.text(Duration.ofSeconds(code.validSeconds())));
         }

@@ -95,7 +95,7 @@ public final class MembersCommand implements Runnable {
     @Override
     public void run() {
         Optional<Selector> selector = TargetOptions.selector(where, spec);
-        List<MemberLine> members = members(node.client());
+        List<MemberLine> members = members(node.localOrRemoteClient(console));
         List<MemberLine> selected = members.stream()
                 .filter(member -> names.isEmpty() || names.stream().anyMatch(name -> matches(name, member.name())))
                 .filter(member -> role == null || role.text().equals(roleOf(member)))
@@ -123,7 +123,7 @@ public final class MembersCommand implements Runnable {
     private static List<MemberLine> members(AdminClient client) {
         List<MemberLine> members = client.withRelays(client.members());
         try {
-            return MemberLine.haveVersions(members)
+            return client.isRemote() || MemberLine.haveVersions(members)
                     ? members
                     : MemberLine.withVersionsFrom(client.status().membership(), members);
         } catch (CommandFailedException e) {

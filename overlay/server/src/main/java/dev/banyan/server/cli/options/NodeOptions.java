@@ -5,10 +5,13 @@ import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.fetch.cache.ContentCache;
 import dev.banyan.overlay.fetch.origin.OriginSettings;
 import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.access.AccessToken;
 import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.client.NodeAddress;
+import dev.banyan.server.cli.client.RemoteNode;
 import dev.banyan.server.cli.text.ShellWord;
 import dev.banyan.server.mirror.config.MirrorSettings;
 import dev.banyan.server.mirror.setup.RegistryCertificates;
@@ -18,8 +21,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
 
 /** The options that select a node. They are accepted both before and after the name of a subcommand. */
 public final class NodeOptions {
@@ -43,6 +50,19 @@ public final class NodeOptions {
                     "Override a setting of CONFIG. Pass the overrides that the node was started with." + " Repeatable.")
     private List<String> overrides = new ArrayList<>();
 
+    /** Whether {@code --node} has prevailed over a token, as it must in suggested commands too. */
+    private boolean overridesToken;
+
+    private boolean isRemote;
+
+    @Spec(Spec.Target.MIXEE)
+    private @Nullable CommandSpec spec;
+
+    /** The configuration file that commands use without {@code --node}. It need not exist. */
+    public static Path defaultFile() {
+        return Path.of(System.getProperty("banyan.node", "conf/node-1.conf"));
+    }
+
     /** The configuration file of the installation's node, which need not exist yet. */
     public static Path installed() {
         String configured = System.getProperty("banyan.node");
@@ -65,7 +85,18 @@ public final class NodeOptions {
     }
 
     private boolean isDefault() {
-        return config.equals(Path.of(System.getProperty("banyan.node", "conf/node-1.conf")));
+        return config.equals(defaultFile());
+    }
+
+    /** Whether the command line selects a local node, even if it is the default one. */
+    private boolean isExplicit() {
+        ParseResult parsed = spec == null ? null : spec.root().commandLine().getParseResult();
+        for (; parsed != null; parsed = parsed.subcommand()) {
+            if (parsed.hasMatchedOption("--node")) {
+                return true;
+            }
+        }
+        return !isDefault() || !overrides.isEmpty();
     }
 
     /** Selects the installation's file in place of an example node, and returns the selected file, which need not exist. */
@@ -95,7 +126,7 @@ public final class NodeOptions {
     /** Returns these options, each preceded by a space, for use in a suggested command. */
     public String typed() {
         StringBuilder typed = new StringBuilder();
-        if (!isDefault()) {
+        if (!isDefault() || (overridesToken && overrides.isEmpty())) {
             typed.append(" --node ").append(ShellWord.of(config));
         }
         overrides.forEach(override -> typed.append(" --set ").append(ShellWord.of(override)));
@@ -142,8 +173,31 @@ public final class NodeOptions {
                 .withTls(RegistryCertificates.from(MirrorSettings.from(banyan.section("mirror"))));
     }
 
-    /** Returns a client for the node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */
+    /** As {@link #client}, for a command that also works through a remote port. {@link NodeChoice} has the rules. */
+    public AdminClient localOrRemoteClient(Console console) {
+        if (isExplicit()) {
+            overridesToken = console.environment().containsKey(AccessToken.VARIABLE);
+            return localClient();
+        }
+        Optional<RemoteNode> remote = new NodeChoice(config, console.environment()).remote(console);
+        isRemote = remote.isPresent();
+        return isRemote ? remote.get().client() : localClient();
+    }
+
+    /** Whether {@link #localOrRemoteClient} has chosen a remote node, so that only some commands can be suggested. */
+    public boolean isRemote() {
+        return isRemote;
+    }
+
+    /** Returns a client for the local node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */
     public AdminClient client() {
+        if (spec != null && !isExplicit()) {
+            new NodeChoice(config, System.getenv()).requireNoRemoteUser(spec.qualifiedName());
+        }
+        return localClient();
+    }
+
+    private AdminClient localClient() {
         Path home = Path.of(System.getProperty("banyan.home", ""));
         if (isDefault() && Files.notExists(config) && Files.exists(home.resolve(config))) {
             throw new ConfigException.Generic(config + ": no such file; run this command in " + home
@@ -155,7 +209,7 @@ public final class NodeOptions {
     /** Returns a client if the node is running. */
     public Optional<AdminClient> runningClient() {
         try {
-            return Optional.of(client()).filter(AdminClient::isReachable);
+            return Optional.of(localClient()).filter(AdminClient::isReachable);
         } catch (CommandFailedException e) {
             return Optional.empty();
         }

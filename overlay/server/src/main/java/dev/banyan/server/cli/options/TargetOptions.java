@@ -117,7 +117,7 @@ public final class TargetOptions {
             console.note("banyan: --to selects members with any of these labels; to require all of them, use --where "
                     + ShellWord.of(String.join(",", labels)));
         }
-        selector.ifPresent(conditions -> warn(conditions, listed, members, known, console));
+        selector.ifPresent(conditions -> warn(conditions, listed, members, known, console, client.isRemote()));
         List<String> chosen;
         try {
             chosen = new ArrayList<>(
@@ -125,7 +125,8 @@ public final class TargetOptions {
         } catch (OverlayException e) {
             throw new CommandFailedException(String.valueOf(e.getMessage()), e);
         }
-        if (!withSelf) {
+        // A remote node omits itself.
+        if (!withSelf && !client.isRemote()) {
             String self = client.status().name();
             chosen.remove(self);
             if (chosen.isEmpty()) {
@@ -142,12 +143,13 @@ public final class TargetOptions {
             List<String> listed,
             List<MemberLine> members,
             Map<String, Map<String, String>> known,
-            Console console) {
+            Console console,
+            boolean isRemote) {
         List<String> all = members.stream().map(MemberLine::name).toList();
         for (String name : listed) {
             if (!name.contains("=") && !all.contains(name)) {
-                throw new CommandFailedException("no member is named " + name
-                        + "; 'banyan members' lists the members, and 'banyan tree' also the unreachable ones");
+                throw new CommandFailedException("no member is named " + name + "; 'banyan members' lists the members"
+                        + (isRemote ? "" : ", and 'banyan tree' also the unreachable ones"));
             }
         }
         for (String name : selector.labelNames()) {

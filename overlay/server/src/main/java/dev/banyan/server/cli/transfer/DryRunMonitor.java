@@ -44,7 +44,7 @@ final class DryRunMonitor {
         } else if (report.rehearsal() != null) {
             print(report, report.rehearsal());
         }
-        require(report);
+        require(report, client.isRemote());
     }
 
     private void print(SendReport report, SendReport.DryRun rehearsal) {
@@ -80,13 +80,14 @@ final class DryRunMonitor {
         listing.lines(rows, "see --json").forEach(line -> console.print("  " + line));
     }
 
-    private static void require(SendReport report) {
+    private static void require(SendReport report, boolean isRemote) {
         if (report.error() != null) {
             throw new CommandFailedException("the dry run of " + report.fileName() + " failed: " + report.error());
         }
         if (report.members() == 0) {
             throw new CommandFailedException("no member would receive " + report.fileName()
-                    + ": the node knows no other member of its group; check 'banyan status'");
+                    + ": the node knows no other member of its group; check 'banyan "
+                    + (isRemote ? "members" : "status") + "'");
         }
         if (!report.missing().isEmpty()) {
             throw new CommandFailedException(report.fileName() + " would not reach "

@@ -67,7 +67,7 @@ public final class ReleasesCommand implements Runnable {
 
     @Override
     public void run() {
-        ReleasesReport report = node.client().transfers().releases(Optional.ofNullable(name));
+        ReleasesReport report = node.localOrRemoteClient(console).transfers().releases(Optional.ofNullable(name));
         if (json) {
             console.printJson(report);
             return;

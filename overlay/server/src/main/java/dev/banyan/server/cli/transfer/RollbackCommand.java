@@ -81,7 +81,7 @@ public final class RollbackCommand implements Runnable {
     @Override
     public void run() {
         String name = deployment.name(typedName);
-        AdminClient client = node.client();
+        AdminClient client = node.localOrRemoteClient(console);
         if (deployment.appliesTo(client, name, targets)) {
             DeploymentClient deployments = client.deployments();
             new RolloutMonitor(console, signals, node, json)

@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
                     + " down are not counted; use --wait with a number to require a minimum. Members that join"
                     + " within banyan.bulk.keep (10 minutes by default) also receive the file.",
             "The node reads FILE itself, so it must be readable by the node's user and must not change"
-                    + " during the transfer. Interrupting this command does not stop the transfer; 'banyan"
+                    + " during the transfer; with BANYAN_TOKEN or 'banyan login', FILE is uploaded first. Interrupting this command does not stop the transfer; 'banyan"
                     + " transfers cancel' does.",
             "Each member commits a directory atomically, by switching a symbolic link to the new"
                     + " version. Files that were deleted from the source directory are absent from that version.",
@@ -129,7 +129,7 @@ public final class SendCommand implements Runnable {
 
     @Override
     public void run() {
-        AdminClient client = node.client();
+        AdminClient client = node.localOrRemoteClient(console);
         SendReport begun = begin(client);
         if (begun.fileBytes() == 0) {
             console.note("banyan: " + begun.fileName() + " is empty (0 bytes), and replaces any file of that name");

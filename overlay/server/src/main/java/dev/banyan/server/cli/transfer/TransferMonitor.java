@@ -186,7 +186,11 @@ public final class TransferMonitor {
             console.print(
                     "  " + Listing.tally(rows.stream().map(row -> row.get(1)).toList()));
         }
-        listing.lines(rows, "see 'banyan transfers show " + report.id() + node.typed() + " --all'")
+        listing.lines(
+                        rows,
+                        node.isRemote()
+                                ? "--json lists all"
+                                : "see 'banyan transfers show " + report.id() + node.typed() + " --all'")
                 .forEach(missing -> console.print("  " + missing));
     }
 
@@ -224,13 +228,14 @@ public final class TransferMonitor {
                                 + " with the same members, on a node that hook-from names"));
     }
 
-    private static void requireAll(SendReport report) {
+    private void requireAll(SendReport report) {
         if (report.error() != null) {
             throw new CommandFailedException("the node could not send " + report.fileName() + ": " + report.error());
         }
         if (report.members() == 0) {
             throw new CommandFailedException("no member received " + report.fileName()
-                    + ": the node knows no other member of its group; check 'banyan status'");
+                    + ": the node knows no other member of its group; check 'banyan "
+                    + (node.isRemote() ? "members" : "status") + "'");
         }
         int missing = report.members() - report.verified();
         if (missing > 0 && report.rollbackVersion() != null) {

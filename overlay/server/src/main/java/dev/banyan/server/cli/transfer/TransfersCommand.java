@@ -44,7 +44,7 @@ public final class TransfersCommand implements Runnable {
 
     /** Returns a client for the node that this command or its subcommand selects. */
     TransferClient client() {
-        return node.client().transfers();
+        return node.localOrRemoteClient(console).transfers();
     }
 
     @Override

@@ -1,0 +1,210 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.admin.request.RequestWriter;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Json;
+import dev.banyan.tree.config.Durations;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.net.http.WebSocket;
+import java.net.http.WebSocketHandshakeException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/** The admin API of a node on this machine. Not thread-safe. */
+final class LocalConnection extends AdminConnection {
+    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
+
+    private final NodeAddress address;
+    private final PlainHttp http = new PlainHttp(CONNECT_TIMEOUT, RESPONSE_TIMEOUT);
+
+    /** Created on first use, because it is slow to start. */
+    private @Nullable HttpClient streamingClient;
+
+    private @Nullable String token;
+
+    LocalConnection(NodeAddress address) {
+        this.address = address;
+    }
+
+    @Override
+    String address() {
+        return address.hostAndPort();
+    }
+
+    @Override
+    Path stateFile(String name) {
+        return address.tokenFile().resolveSibling(name);
+    }
+
+    @Override
+    PlainHttp.Response exchange(String target, @Nullable Object body) throws IOException {
+        return http.request(uri(target), token(), body == null ? null : RequestWriter.write((Record) body));
+    }
+
+    @Override
+    StreamedResponse postStreaming(String target, Object body, Duration readTimeout, Map<String, String> headers)
+            throws IOException {
+        return http.open(uri(target), token(), RequestWriter.write((Record) body), readTimeout, headers);
+    }
+
+    @Override
+    void probe() throws IOException {
+        http.request(uri("/health"), null, null);
+    }
+
+    @Override
+    LineStream lines(String target, String name) {
+        HttpRequest request = HttpRequest.newBuilder(uri(target))
+                .header("Authorization", "Bearer " + token())
+                .GET()
+                .build();
+        try {
+            HttpResponse<InputStream> response =
+                    await(streamingClient().sendAsync(request, BodyHandlers.ofInputStream()));
+            if (response.statusCode() / 100 != 2) {
+                try (InputStream body = response.body()) {
+                    throw rejection(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+                }
+            }
+            return new LineStream(response.body(), name + " from " + address.hostAndPort());
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+    }
+
+    @Override
+    WebSocket webSocket(String target, WebSocket.Listener listener) {
+        URI uri = URI.create("ws" + uri(target).toString().substring("http".length()));
+        CompletableFuture<WebSocket> opening = streamingClient()
+                .newWebSocketBuilder()
+                .header("Authorization", "Bearer " + token())
+                .buildAsync(uri, listener);
+        try {
+            return await(opening);
+        } catch (WebSocketHandshakeException e) {
+            if (e.getResponse().statusCode() == HttpURLConnection.HTTP_BAD_METHOD) {
+                throw new CommandFailedException(
+                        "the node at " + address.hostAndPort()
+                                + " runs an older release that does not support this; restart it with the same release as this command",
+                        e);
+            }
+            Object body = e.getResponse().body();
+            throw rejection(e.getResponse().statusCode(), body instanceof String text ? text : "");
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+    }
+
+    /**
+     * Has no connect timeout, because the JDK's includes the start of the client and, for a WebSocket, the node's response. Both can be slow
+     * on a busy machine. {@link #await} limits the whole request.
+     */
+    private HttpClient streamingClient() {
+        if (streamingClient == null) {
+            streamingClient = HttpClient.newBuilder()
+                    .version(HttpClient.Version.HTTP_1_1)
+                    .proxy(HttpClient.Builder.NO_PROXY)
+                    .build();
+        }
+        return streamingClient;
+    }
+
+    @Override
+    CommandFailedException rejection(int status, String body) {
+        try {
+            if (status == HttpURLConnection.HTTP_UNAUTHORIZED) {
+                return new CommandFailedException("the node at " + address.hostAndPort() + " rejected the token in "
+                        + address.tokenFile()
+                        + ", which belongs to another node or to an earlier run of this one; check that "
+                        + address.config() + " is the configuration of the node at that address");
+            }
+            String error = Json.read(body, ErrorBody.class).error();
+            boolean isOlder =
+                    error.startsWith("unknown parameter") || error.startsWith("the body has an unknown field");
+            return new CommandFailedException("the node at " + address.hostAndPort()
+                    + (isOlder ? " is older than this command; upgrade or restart it. It" : "") + " returned an error: "
+                    + error);
+        } catch (IOException e) {
+            return notANode(status, e);
+        }
+    }
+
+    @Override
+    CommandFailedException notANode(int status, IOException e) {
+        return new CommandFailedException(
+                address.hostAndPort() + " is not a Banyan admin API (unexpected response, HTTP " + status
+                        + "); check banyan.admin.port in " + address.config(),
+                e);
+    }
+
+    @Override
+    CommandFailedException unreachable(IOException e) {
+        String why = e.getMessage() == null ? "" : " (" + e.getMessage() + ")";
+        return new CommandFailedException(
+                "no response from " + address.hostAndPort() + why + ", the admin address in " + address.config()
+                        + "; if the node is not running, " + address.howToStart(),
+                e);
+    }
+
+    private static <T> T await(CompletableFuture<T> response) throws IOException {
+        try {
+            return response.get(RESPONSE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException io ? io : new IOException(e.getCause());
+        } catch (TimeoutException e) {
+            response.cancel(true);
+            throw new HttpTimeoutException("timed out after " + Durations.text(RESPONSE_TIMEOUT));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        }
+    }
+
+    private URI uri(String target) {
+        try {
+            return new URI("http://" + address.hostAndPort() + target);
+        } catch (URISyntaxException e) {
+            throw new CommandFailedException(
+                    "'" + address.hostAndPort() + "' is not a valid address; check banyan.admin.host in "
+                            + address.config(),
+                    e);
+        }
+    }
+
+    /** If the token is unreadable and the node is not running, reports the latter, which is the likely cause. */
+    private String token() {
+        if (token == null) {
+            try {
+                token = address.token();
+            } catch (CommandFailedException unreadable) {
+                requireReachable();
+                throw unreadable;
+            }
+        }
+        return token;
+    }
+
+    private void requireReachable() {
+        try {
+            probe();
+        } catch (IOException e) {
+            throw unreachable(e);
+        }
+    }
+}

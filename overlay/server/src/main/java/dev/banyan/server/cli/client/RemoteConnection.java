@@ -1,0 +1,220 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.admin.request.RequestWriter;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.Json;
+import dev.banyan.server.cli.Waiting;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** The remote port of a node. Repeats requests, with the same request key, while the node is unreachable or busy. Thread-safe. */
+final class RemoteConnection extends AdminConnection {
+    private static final String ACCESS = "/v1/access";
+    private static final int SMALL_BODY_BYTES = 16 * 1024;
+    private static final String BUSY = "busy";
+
+    /** Request timeout, too many requests, and the failures of a restarting node or of a gateway in front of it. */
+    private static final Set<Integer> TRANSIENT = Set.of(408, 429, 502, 503, 504);
+
+    /** The code of such a failure in a response whose status has already been sent. */
+    private static final String UNAVAILABLE = "unavailable";
+
+    /** @param code identifies the cause; null for most errors */
+    record Failure(@Nullable String error, @Nullable String code) {
+        static Failure in(PlainHttp.Response response) {
+            try {
+                return response.status() / 100 != 2
+                                || response.body().stripLeading().matches("(?s)\\{\"(error|code)\":.*")
+                        ? Json.read(response.body(), Failure.class)
+                        : new Failure(null, null);
+            } catch (IOException e) {
+                return new Failure(null, null);
+            }
+        }
+    }
+
+    private final RemoteTransport transport;
+    private final RetryPolicy retries;
+    private final String tokenSource;
+    private final Console console;
+
+    /** @param tokenSource describes where the token is from, for messages */
+    RemoteConnection(AccessToken token, String tokenSource, Console console) {
+        Consumer<String> notes = note -> console.note("banyan: " + note);
+        Set<String> warned = ConcurrentHashMap.newKeySet();
+        this.transport = new RemoteTransport(token, console.environment(), warning -> {
+            if (warned.add(warning)) {
+                notes.accept(warning);
+            }
+        });
+        this.retries = new RetryPolicy(System::nanoTime, Waiting::pause, notes);
+        this.tokenSource = tokenSource;
+        this.console = console;
+    }
+
+    @Override
+    Optional<RemoteConnection> remote() {
+        return Optional.of(this);
+    }
+
+    RetryPolicy retries() {
+        return retries;
+    }
+
+    Console console() {
+        return console;
+    }
+
+    /** See {@link RemoteTransport#credential}. */
+    String credential() {
+        return transport.credential();
+    }
+
+    @Override
+    String address() {
+        return transport.address();
+    }
+
+    @Override
+    Path stateFile(String name) {
+        StoredLogin login = StoredLogin.in(console.environment());
+        try {
+            login.createDirectory();
+        } catch (IOException e) {
+            throw new CommandFailedException("cannot create the directory of " + login.file() + " (" + e + ")", e);
+        }
+        return login.file().resolveSibling(name);
+    }
+
+    /** Returns a key for one request and its repetitions. */
+    static String newRequestKey() {
+        return UUID.randomUUID().toString();
+    }
+
+    @Override
+    PlainHttp.Response exchange(String target, @Nullable Object body) {
+        return body == null
+                ? send(new HttpsRoute.Request("GET", target, Map.of(), new byte[0]))
+                : post(target, (Record) body, newRequestKey());
+    }
+
+    /** Posts JSON. The node executes all requests with the same key once. */
+    PlainHttp.Response post(String target, Record body, String requestKey) {
+        return send(new HttpsRoute.Request(
+                "POST",
+                target,
+                Map.of("Content-Type", "application/json", "Idempotency-Key", requestKey),
+                RequestWriter.write(body).getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /** Returns the first response that is neither a transient failure nor a request to wait. */
+    PlainHttp.Response send(HttpsRoute.Request request) {
+        while (true) {
+            PlainHttp.Response response;
+            try {
+                response = attempt(request);
+            } catch (IOException e) {
+                if (isPermanent(e) || !retries.awaitRecovery(HttpsRoute.describe(e))) {
+                    throw unreachable(e);
+                }
+                continue;
+            }
+            Failure failure = Failure.in(response);
+            if (BUSY.equals(failure.code())) {
+                retries.responded();
+                retries.awaitTurn(String.valueOf(failure.error()));
+            } else if (!TRANSIENT.contains(response.status()) && !UNAVAILABLE.equals(failure.code())) {
+                retries.responded();
+                return response;
+            } else if (!retries.awaitRecovery(address() + " is unavailable ("
+                    + Objects.requireNonNullElse(failure.error(), "HTTP " + response.status()) + ")")) {
+                throw rejection(response.status(), response.body());
+            }
+        }
+    }
+
+    /** A node that rejects the token closes the connection without reading a large body, so its response is lost. */
+    private PlainHttp.Response attempt(HttpsRoute.Request request) throws IOException {
+        try {
+            return transport.send(request);
+        } catch (IOException e) {
+            if (request.body().length > SMALL_BODY_BYTES) {
+                PlainHttp.Response probe = transport.send(new HttpsRoute.Request("GET", ACCESS, Map.of(), new byte[0]));
+                if (probe.status() == HttpURLConnection.HTTP_UNAUTHORIZED) {
+                    return probe;
+                }
+            }
+            throw e;
+        }
+    }
+
+    /** Fails unless the node accepts the token. */
+    void authenticate() {
+        get(ACCESS, Map.class);
+    }
+
+    private static boolean isPermanent(IOException failure) {
+        return failure instanceof RemoteTransport.UnreachableException unreachable && unreachable.isPermanent();
+    }
+
+    @Override
+    <T> T poll(String target, Class<T> type) {
+        PlainHttp.Response response = exchange(target, null);
+        while (response.status() == HttpURLConnection.HTTP_CONFLICT && retries.awaitRejoin()) {
+            response = exchange(target, null);
+        }
+        return read(response, type);
+    }
+
+    @Override
+    <T> T readDeferred(PlainHttp.Response response, Class<T> type) {
+        if (Failure.in(response).error() != null) {
+            throw rejection(response.status(), response.body());
+        }
+        return read(response, type);
+    }
+
+    @Override
+    CommandFailedException rejection(int status, String body) {
+        try {
+            String error = Json.read(body, ErrorBody.class).error();
+            return new CommandFailedException("the node at " + address()
+                    + (status == HttpURLConnection.HTTP_UNAUTHORIZED
+                            ? " rejected " + tokenSource + ": "
+                            : " returned an error: ")
+                    + error);
+        } catch (IOException e) {
+            return notANode(status, e);
+        }
+    }
+
+    @Override
+    CommandFailedException notANode(int status, IOException e) {
+        return new CommandFailedException(
+                address() + " sent an unexpected response (HTTP " + status
+                        + "); check that it is the remote port of a node of this release",
+                e);
+    }
+
+    @Override
+    CommandFailedException unreachable(IOException e) {
+        return new CommandFailedException(
+                HttpsRoute.describe(e)
+                        + (isPermanent(e)
+                                ? ""
+                                : "; check that the node runs and that its remote port is open to this machine, or set HTTPS_PROXY"),
+                e);
+    }
+}

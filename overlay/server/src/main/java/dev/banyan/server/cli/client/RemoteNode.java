@@ -1,0 +1,45 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.overlay.enrol.JoinToken;
+import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+
+/** A node that is reached through its remote port. See {@link AdminClient} for threads and errors. */
+public final class RemoteNode {
+    private final AccessToken token;
+    private final RemoteConnection connection;
+
+    /** @param source describes where the token is from, as in "the token in BANYAN_TOKEN" */
+    public RemoteNode(AccessToken token, String source, Console console) {
+        this.token = token;
+        this.connection = new RemoteConnection(token, source, console);
+    }
+
+    /** Parses a token, or throws a {@link CommandFailedException} that names its source and does not quote it. */
+    public static AccessToken parse(String text, String source) {
+        try {
+            return AccessToken.parse(text);
+        } catch (IllegalArgumentException e) {
+            String problem = JoinToken.resembles(text)
+                    ? "this is a join token, which adds a node to the cluster; create an access token with 'banyan access create' on the node with the remote port"
+                    : e.getMessage();
+            throw new CommandFailedException("cannot use " + source + ": " + problem, ExitCode.USAGE);
+        }
+    }
+
+    public AccessToken token() {
+        return token;
+    }
+
+    public AdminClient client() {
+        return new AdminClient(connection);
+    }
+
+    /** Has the node verify the token, and returns a secret that the node accepts as a password: the token itself, or a session for an OIDC grant. */
+    public String authenticate() {
+        connection.authenticate();
+        return connection.credential();
+    }
+}

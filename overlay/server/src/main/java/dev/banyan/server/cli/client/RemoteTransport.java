@@ -1,0 +1,163 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Json;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.MalformedURLException;
+import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+import javax.net.ssl.SSLSocketFactory;
+import org.jspecify.annotations.Nullable;
+
+/** Makes one attempt at an authenticated request to a remote port, at each address of the token in turn. Thread-safe. */
+final class RemoteTransport {
+    private static final String AUDIENCE = "BANYAN_ID_AUDIENCE";
+    private static final String DEFAULT_AUDIENCE = "banyan";
+
+    /** No address has responded. */
+    static final class UnreachableException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        private final boolean isPermanent;
+
+        UnreachableException(String message, boolean isPermanent) {
+            super(message);
+            this.isPermanent = isPermanent;
+        }
+
+        /** Whether no retry can succeed. */
+        boolean isPermanent() {
+            return isPermanent;
+        }
+    }
+
+    record Session(String token) {}
+
+    private final AccessToken token;
+    private final CiJob job;
+    private final Consumer<String> notes;
+    private final List<HttpsRoute> routes = new ArrayList<>();
+
+    /** The index of the route that has responded last. */
+    private volatile int preferred;
+
+    /** Of an OIDC grant. Guarded by this object. */
+    private @Nullable String session;
+
+    RemoteTransport(AccessToken token, Map<String, String> environment, Consumer<String> notes) {
+        this.token = token;
+        this.job = new CiJob(environment);
+        this.notes = notes;
+        SSLSocketFactory tls =
+                token.pin().clientContext(authorities(environment)).getSocketFactory();
+        for (String address : token.addresses()) {
+            try {
+                routes.add(new HttpsRoute(new URL("https://" + address), Optional.of(tls), environment, notes));
+            } catch (MalformedURLException e) {
+                throw new CommandFailedException(
+                        "the token has the invalid address '" + address + "'; create another token", e);
+            }
+        }
+    }
+
+    /** The CAs for a server with a supplied certificate, in addition to those of the JVM. */
+    private List<X509Certificate> authorities(Map<String, String> environment) {
+        String file = environment.getOrDefault("SSL_CERT_FILE", "");
+        if (file.isEmpty() || !token.pin().node().isEmpty()) {
+            return List.of();
+        }
+        try (InputStream in = Files.newInputStream(Path.of(file))) {
+            return CertificateFactory.getInstance("X.509").generateCertificates(in).stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (IOException | CertificateException e) {
+            notes.accept("ignoring SSL_CERT_FILE, because " + file + " is not a readable file of certificates");
+            return List.of();
+        }
+    }
+
+    /** The {@code host:port} that has responded last, or else the first one. */
+    String address() {
+        return routes.get(preferred).address();
+    }
+
+    /** Returns the response, whatever its status. If a session cannot be created, returns the response to that request. */
+    PlainHttp.Response send(HttpsRoute.Request request) throws IOException {
+        for (boolean mayRenew = token.secret().isEmpty(); ; mayRenew = false) {
+            Optional<PlainHttp.Response> refusal = requireSession();
+            if (refusal.isPresent()) {
+                return refusal.get();
+            }
+            String used = credential();
+            PlainHttp.Response response = toAnyAddress(request.with("Authorization", "Bearer " + used));
+            if (response.status() != HttpURLConnection.HTTP_UNAUTHORIZED || !mayRenew) {
+                return response;
+            }
+            forget(used);
+        }
+    }
+
+    /** The bearer token, which is a secret. For an OIDC grant, it is a session once a request has succeeded. */
+    synchronized String credential() {
+        return session == null ? token.text() : session;
+    }
+
+    private synchronized void forget(String expired) {
+        if (expired.equals(session)) {
+            session = null;
+        }
+    }
+
+    /** Returns the response if the node refuses to create a session. */
+    private synchronized Optional<PlainHttp.Response> requireSession() throws IOException {
+        if (token.secret().isPresent() || session != null) {
+            return Optional.empty();
+        }
+        String jwt =
+                job.idToken(token.grant(), () -> job.environment().getOrDefault(AUDIENCE, DEFAULT_AUDIENCE), notes);
+        PlainHttp.Response response = toAnyAddress(new HttpsRoute.Request(
+                "POST",
+                "/v1/sessions",
+                Map.of("Content-Type", "application/json"),
+                Json.line(Map.of("grant", token.grant(), "jwt", jwt)).getBytes(StandardCharsets.UTF_8)));
+        if (response.status() / 100 != 2) {
+            return Optional.of(response);
+        }
+        session = Json.read(response.body(), Session.class).token();
+        return Optional.empty();
+    }
+
+    private PlainHttp.Response toAnyAddress(HttpsRoute.Request request) throws UnreachableException {
+        HttpsRoute.Request named =
+                job.url().map(url -> request.with("Banyan-Job", url)).orElse(request);
+        List<String> failures = new ArrayList<>();
+        boolean isPermanent = true;
+        int first = preferred;
+        for (int attempt = 0; attempt < routes.size(); attempt++) {
+            int index = (first + attempt) % routes.size();
+            HttpsRoute route = routes.get(index);
+            try {
+                PlainHttp.Response response = route.send(named);
+                preferred = index;
+                return response;
+            } catch (IOException e) {
+                failures.add(route.address() + " (" + HttpsRoute.describe(e) + ")");
+                isPermanent &= HttpsRoute.isPermanent(e);
+            }
+        }
+        throw new UnreachableException("cannot reach " + String.join(" or ", failures), isPermanent);
+    }
+}

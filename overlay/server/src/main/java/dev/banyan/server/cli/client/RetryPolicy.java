@@ -1,0 +1,123 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.tree.config.Durations;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/** Decides for how long the requests of one command are repeated, and tells the user once why it waits. Thread-safe. */
+final class RetryPolicy {
+    /** For a node that has not responded yet, whose address may simply be wrong. */
+    static final Duration FIRST_CONTACT_TIMEOUT = Duration.ofSeconds(30);
+
+    /** For a node that has responded before. Long enough for its machine to reboot. */
+    static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
+
+    /** A node that has restarted may not know a rollout until it has rejoined its group. */
+    static final Duration REJOIN_TIMEOUT = Duration.ofMinutes(1);
+
+    /** Well below the time for which the node keeps a request's place in the queue. */
+    private static final Duration INTERVAL = Duration.ofSeconds(2);
+
+    private static final Duration FIRST_INTERVAL = Duration.ofMillis(200);
+
+    private final LongSupplier nanoClock;
+    private final Consumer<Duration> pause;
+    private final Consumer<String> notes;
+
+    // Guarded by this object.
+    private Optional<Duration> timeout = Optional.empty();
+    private Optional<Long> outageStartNanos = Optional.empty();
+    private Optional<Long> outageEndNanos = Optional.empty();
+    private Optional<Long> queueStartNanos = Optional.empty();
+    private boolean hasResponded;
+    private boolean isOutageNoted;
+    private String awaited = "";
+
+    RetryPolicy(LongSupplier nanoClock, Consumer<Duration> pause, Consumer<String> notes) {
+        this.nanoClock = nanoClock;
+        this.pause = pause;
+        this.notes = notes;
+    }
+
+    /** Limits the wait in the queue, and shortens the wait for an unreachable node. */
+    synchronized void limitTo(Duration limit) {
+        timeout = Optional.of(limit);
+    }
+
+    /** The time since the node first reported that it is busy; zero if it never has. */
+    synchronized Duration queued() {
+        return queueStartNanos.map(this::since).orElse(Duration.ZERO);
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(nanoClock.getAsLong() - nanos);
+    }
+
+    /** The node has handled a request. */
+    synchronized void responded() {
+        if (outageStartNanos.isPresent()) {
+            outageEndNanos = Optional.of(nanoClock.getAsLong());
+        }
+        outageStartNanos = Optional.empty();
+        isOutageNoted = false;
+        hasResponded = true;
+    }
+
+    /** Pauses after a failed attempt, and returns whether to make another. */
+    boolean awaitRecovery(String failure) {
+        Optional<Duration> delay = afterFailure(failure);
+        delay.ifPresent(pause);
+        return delay.isPresent();
+    }
+
+    private synchronized Optional<Duration> afterFailure(String failure) {
+        if (outageStartNanos.isEmpty()) {
+            outageStartNanos = Optional.of(nanoClock.getAsLong());
+            return Optional.of(FIRST_INTERVAL);
+        }
+        Duration usual = hasResponded ? OUTAGE_TIMEOUT : FIRST_CONTACT_TIMEOUT;
+        Duration limit = timeout.filter(given -> given.compareTo(usual) < 0).orElse(usual);
+        if (since(outageStartNanos.get()).compareTo(limit) >= 0) {
+            return Optional.empty();
+        }
+        if (!isOutageNoted) {
+            isOutageNoted = true;
+            notes.accept(failure + "; retrying for up to " + Durations.text(limit));
+        }
+        return Optional.of(INTERVAL);
+    }
+
+    /** Pauses if the node may still be rejoining its group after an outage, and returns whether it may. */
+    boolean awaitRejoin() {
+        synchronized (this) {
+            if (outageEndNanos
+                    .filter(end -> since(end).compareTo(REJOIN_TIMEOUT) < 0)
+                    .isEmpty()) {
+                return false;
+            }
+        }
+        pause.accept(INTERVAL);
+        return true;
+    }
+
+    /** Pauses while the node is busy, or throws {@link CommandFailedException} after the timeout. */
+    void awaitTurn(String reason) {
+        synchronized (this) {
+            if (queueStartNanos.isEmpty()) {
+                queueStartNanos = Optional.of(nanoClock.getAsLong());
+            }
+            if (timeout.filter(limit -> queued().compareTo(limit) >= 0).isPresent()) {
+                throw new CommandFailedException(
+                        "timed out, and nothing was changed: " + reason + "; retry, or raise --timeout");
+            }
+            if (!awaited.equals(reason)) {
+                awaited = reason;
+                notes.accept(reason + "; waiting");
+            }
+        }
+        pause.accept(INTERVAL);
+    }
+}

@@ -1,0 +1,126 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.overlay.DirectoryOptions;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.disk.SourceFile;
+import dev.banyan.overlay.release.scan.AttributeCheck;
+import dev.banyan.overlay.release.scan.SentDirectory;
+import dev.banyan.server.upload.ContentStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.List;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/**
+ * Content on this machine, scanned exactly as a node scans its own files.
+ *
+ * @param manifestBytes 0 for a plain file
+ * @param singleFile whether the manifest wraps one file
+ * @param notes warnings for the user
+ */
+record UploadSource(SourceContent content, long manifestBytes, boolean singleFile, List<String> notes)
+        implements Closeable {
+    private static final int BUFFER_BYTES = 256 * 1024;
+    private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
+
+    /** Opens content. */
+    @FunctionalInterface
+    interface Opener {
+        UploadSource open() throws IOException;
+    }
+
+    /** A directory or a file as the version of a deployment. */
+    static UploadSource version(Path path, DirectoryOptions options) throws IOException {
+        return Files.isDirectory(path)
+                ? directory(path, options)
+                : of(SentDirectory.ofFile(path, options.withOwners(), options.keepVersions(), temporaryFile()), true);
+    }
+
+    /** A directory or a file for a transfer. */
+    static UploadSource transfer(Path path, DirectoryOptions options) throws IOException {
+        return Files.isDirectory(path)
+                ? directory(path, options)
+                : new UploadSource(SourceFile.open(path, FileOpener.SYSTEM), 0, false, AttributeCheck.ofFile(path));
+    }
+
+    private static UploadSource directory(Path path, DirectoryOptions options) throws IOException {
+        return of(
+                SentDirectory.open(
+                        path,
+                        options.exclude(),
+                        options.include(),
+                        options.withOwners(),
+                        options.keepVersions(),
+                        temporaryFile()),
+                false);
+    }
+
+    private static UploadSource of(SentDirectory scanned, boolean singleFile) {
+        return new UploadSource(scanned.content(), scanned.header().manifestBytes(), singleFile, scanned.notes());
+    }
+
+    /** An image archive. Gzip compression is removed, because it would hide the layers that the node already has. */
+    static UploadSource archive(String name, ImageClient.Archive archive) throws IOException {
+        UploadSource raw = buffered(name, archive);
+        if (!Arrays.equals(new ContentStream(raw.content).readNBytes(GZIP_MAGIC.length), GZIP_MAGIC)) {
+            return raw;
+        }
+        try (raw) {
+            return buffered(name, out -> {
+                try (InputStream in = new GZIPInputStream(new ContentStream(raw.content), BUFFER_BYTES)) {
+                    in.transferTo(out);
+                } catch (EOFException | ZipException e) {
+                    throw new IOException(
+                            "cannot push " + name + ": it is truncated or damaged; save the image again", e);
+                }
+            });
+        }
+    }
+
+    /** Buffers a stream in a temporary file, because its digests come first and chunks may have to be repeated. */
+    static UploadSource buffered(String name, ImageClient.Archive stream) throws IOException {
+        FileChannel file = temporaryFile();
+        try {
+            OutputStream out = new BufferedOutputStream(Channels.newOutputStream(file), BUFFER_BYTES);
+            stream.writeTo(out);
+            out.flush();
+            return new UploadSource(SourceFile.nameless(Path.of(name), file, file.size()), 0, false, List.of());
+        } catch (IOException | RuntimeException e) {
+            file.close();
+            throw e;
+        }
+    }
+
+    /** The file is unlinked at once, so it disappears however the process ends. */
+    private static FileChannel temporaryFile() throws IOException {
+        String configured = System.getenv().getOrDefault("TMPDIR", "");
+        Path directory = Path.of(configured.isEmpty() ? System.getProperty("java.io.tmpdir") : configured);
+        try {
+            return FileChannel.open(
+                    Files.createTempFile(directory, "banyan-", ".upload"),
+                    StandardOpenOption.READ,
+                    StandardOpenOption.WRITE,
+                    StandardOpenOption.DELETE_ON_CLOSE);
+        } catch (IOException e) {
+            throw new IOException(
+                    "cannot create a temporary file in " + directory + "; set TMPDIR to a writable directory", e);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        content.close();
+    }
+}

@@ -1,0 +1,184 @@
+package dev.banyan.server.cli.client;
+
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.transfer.FileMetadata;
+import dev.banyan.server.admin.json.UploadState;
+import dev.banyan.server.admin.request.UploadRequest;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Progress;
+import dev.banyan.server.cli.text.Format;
+import dev.banyan.server.upload.ChunkBatch;
+import dev.banyan.server.upload.ChunkIndex;
+import dev.banyan.server.upload.UploadDescription.Purpose;
+import dev.banyan.server.upload.UploadException;
+import java.io.IOException;
+import java.util.BitSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionService;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+
+/** Uploads the chunks that a node lacks, and then executes the command that uses the upload. Blocking; one thread. */
+final class Uploader {
+    private static final String UPLOADS = "/v1/uploads";
+
+    /** Hides the round-trip time. The JDK keeps five idle connections to a server. */
+    private static final int REQUESTS_IN_FLIGHT = 4;
+
+    /** A node forgets its uploads when it restarts. */
+    private static final int ATTEMPTS_MAX = 4;
+
+    private static final class UploadLostException extends RuntimeException {
+        private static final long serialVersionUID = 1;
+    }
+
+    /** @param sentBytes after compression */
+    private record Delivery(long contentBytes, long sentBytes) {}
+
+    private final RemoteConnection connection;
+    private final Purpose purpose;
+    private final String query;
+    private final String label;
+
+    /**
+     * @param query selects the environment of a deployment; may be empty
+     * @param label describes the content in messages
+     */
+    Uploader(RemoteConnection connection, Purpose purpose, String query, String label) {
+        this.connection = connection;
+        this.purpose = purpose;
+        this.query = query;
+        this.label = label;
+    }
+
+    /**
+     * Returns the result of the command, which takes effect at most once.
+     *
+     * @param names the names under which the node looks for earlier versions
+     * @param request creates the command's body from the ID of the upload
+     */
+    <T> T execute(
+            UploadSource.Opener opener,
+            Function<SourceContent, List<String>> names,
+            String path,
+            Function<String, Record> request,
+            Class<T> type) {
+        // Before the content is read, which may take long.
+        connection.authenticate();
+        try (UploadSource source = opener.open()) {
+            ChunkIndex index = ChunkIndex.of(source.content());
+            UploadRequest description = describe(source, names.apply(source.content()), index);
+            String requestKey = RemoteConnection.newRequestKey();
+            for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+                try {
+                    String id = upload(description, source.content(), index);
+                    return connection.readDeferred(
+                            unlessLost(connection.post(path + query, request.apply(id), requestKey)), type);
+                } catch (UploadLostException e) {
+                    connection.console().note("banyan: the node no longer has the upload of " + label);
+                }
+            }
+            throw new CommandFailedException("the node at " + connection.address() + " has lost the upload "
+                    + ATTEMPTS_MAX + " times; check in its log whether it keeps restarting");
+        } catch (IOException | IllegalArgumentException e) {
+            // The scanner words its errors for a node.
+            throw new CommandFailedException(String.valueOf(e.getMessage()).replace(", who runs this node,", ""), e);
+        }
+    }
+
+    private UploadRequest describe(UploadSource source, List<String> names, ChunkIndex index) {
+        FileMetadata metadata = source.content().metadata();
+        return new UploadRequest(
+                purpose.name().toLowerCase(Locale.ROOT),
+                names,
+                index.bytes(),
+                Optional.of(source.manifestBytes()),
+                source.singleFile(),
+                metadata.hasMode() ? Optional.of(metadata.mode()) : Optional.empty(),
+                metadata.hasModifiedTime() ? Optional.of(metadata.modifiedNanos()) : Optional.empty(),
+                source.notes(),
+                index.encoded());
+    }
+
+    private static PlainHttp.Response unlessLost(PlainHttp.Response response) {
+        if (UploadException.Reason.UNKNOWN
+                .code()
+                .equals(RemoteConnection.Failure.in(response).code())) {
+            throw new UploadLostException();
+        }
+        return response;
+    }
+
+    private String upload(UploadRequest description, SourceContent content, ChunkIndex index) throws IOException {
+        UploadState state = connection.readDeferred(
+                unlessLost(connection.exchange(UPLOADS + query, description)), UploadState.class);
+        BitSet missing = state.missingChunks();
+        long missingBytes = missing.stream().mapToLong(index::length).sum();
+        long sentBytes = send(UPLOADS + "/" + UrlText.segment(state.id()), content, index, missing, missingBytes);
+        connection
+                .console()
+                .note("banyan: uploaded " + Format.bytes(sentBytes) + " for " + label + " ("
+                        + Format.bytes(index.bytes())
+                        + (missingBytes == index.bytes()
+                                ? ""
+                                : ", of which the node had " + Format.bytes(index.bytes() - missingBytes))
+                        + ")");
+        return state.id();
+    }
+
+    /** Returns the bytes sent. */
+    private long send(String upload, SourceContent content, ChunkIndex index, BitSet chunks, long totalBytes)
+            throws IOException {
+        List<List<Integer>> batches = ChunkBatch.divide(index, chunks);
+        ExecutorService threads = Executors.newFixedThreadPool(REQUESTS_IN_FLIGHT, task -> {
+            Thread thread = new Thread(task, "banyan-upload");
+            thread.setDaemon(true);
+            return thread;
+        });
+        CompletionService<Delivery> deliveries = new ExecutorCompletionService<>(threads);
+        AtomicBoolean halt = new AtomicBoolean();
+        try (Progress progress = connection.console().progress("uploading", totalBytes)) {
+            batches.forEach(batch ->
+                    deliveries.submit(() -> halt.get() ? new Delivery(0, 0) : deliver(upload, content, index, batch)));
+            long doneBytes = 0;
+            long sentBytes = 0;
+            for (int done = 0; done < batches.size(); done++) {
+                Delivery delivery = deliveries.take().get();
+                doneBytes += delivery.contentBytes();
+                sentBytes += delivery.sentBytes();
+                progress.reached(doneBytes);
+            }
+            return sentBytes;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException failure) {
+                throw failure;
+            }
+            // The content is unreadable or has changed, so this upload can never be completed.
+            connection.send(new HttpsRoute.Request("DELETE", upload, Map.of(), new byte[0]));
+            throw e.getCause() instanceof IOException failure ? failure : new IOException(e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailedException("interrupted", e);
+        } finally {
+            // An interrupt would close the files, which the next attempt needs.
+            halt.set(true);
+            threads.shutdown();
+        }
+    }
+
+    private Delivery deliver(String upload, SourceContent content, ChunkIndex index, List<Integer> batch)
+            throws IOException {
+        byte[] body = ChunkBatch.encode(content, index, batch);
+        PlainHttp.Response response = connection.send(
+                new HttpsRoute.Request("PUT", upload + "/chunks", Map.of("Content-Type", "application/gzip"), body));
+        connection.readDeferred(unlessLost(response), Map.class);
+        return new Delivery(batch.stream().mapToLong(index::length).sum(), body.length);
+    }
+}

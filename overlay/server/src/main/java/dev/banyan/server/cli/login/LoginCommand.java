@@ -1,0 +1,97 @@
+package dev.banyan.server.cli.login;
+
+import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.Stdin;
+import dev.banyan.server.cli.client.RemoteNode;
+import dev.banyan.server.cli.client.StoredLogin;
+import dev.banyan.server.cli.options.NodeChoice;
+import dev.banyan.server.cli.options.NodeOptions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code banyan login}: verifies an access token and stores it. */
+@Command(
+        name = "login",
+        description = {
+            "Store an access token for remote commands.",
+            "Reads the output of 'banyan access create' from a prompt or from stdin, has the node verify it, and stores it in ~/.config/banyan/login.json. Commands use it unless BANYAN_TOKEN or --node is given, or a node is set up on this machine."
+        },
+        footer = {
+            "banyan login < token.txt",
+            "banyan login --print | docker login deploy.example.com:7443 -u ci --password-stdin"
+        })
+public final class LoginCommand implements Runnable {
+    private static final int TOKEN_BYTES_MAX = 64 * 1024;
+
+    private final Console console;
+    private final InputStream stdin;
+
+    @Option(
+            names = "--print",
+            description =
+                    "Store nothing, and print a password for the remote port: the token in BANYAN_TOKEN or the stored one, or a session if the grant uses OIDC.")
+    private boolean print;
+
+    /** Accepted so that the error does not repeat a token. */
+    @Parameters(hidden = true)
+    private List<String> arguments = List.of();
+
+    LoginCommand(Console console) {
+        this(console, System.in);
+    }
+
+    /** Reads from the given stream instead of the stdin of this process. */
+    public LoginCommand(Console console, InputStream stdin) {
+        this.console = console;
+        this.stdin = new Stdin(stdin);
+    }
+
+    @Override
+    public void run() {
+        if (!arguments.isEmpty() && !arguments.equals(List.of("-"))) {
+            throw new CommandFailedException(
+                    "login takes no argument, because other users can see those; enter the token at the prompt, or pipe it in",
+                    ExitCode.USAGE);
+        }
+        NodeChoice choice = new NodeChoice(NodeOptions.defaultFile(), console.environment());
+        if (print) {
+            console.print(choice.configured(console).authenticate());
+            return;
+        }
+        RemoteNode node = new RemoteNode(RemoteNode.parse(read(), "the token"), "the token", console);
+        node.authenticate();
+        StoredLogin login = StoredLogin.in(console.environment());
+        login.write(node.token());
+        console.print("logged in to " + node.client().address() + " with the grant "
+                + node.token().grant() + "; the token is in " + login.file());
+        if (console.environment().containsKey(AccessToken.VARIABLE)) {
+            console.note(
+                    "banyan: " + AccessToken.VARIABLE + " is set and takes precedence; unset it to use this login");
+        } else if (choice.hasLocalNode()) {
+            console.note("banyan: commands still use the node on this machine; to use this login, run 'export "
+                    + AccessToken.VARIABLE + "=$(banyan login --print)'");
+        }
+    }
+
+    @SuppressWarnings("SystemConsoleNull") // outIsTerminal covers the JDKs that always return a console
+    private String read() {
+        java.io.Console terminal = System.console();
+        if (console.outIsTerminal() && terminal != null) {
+            char[] typed = terminal.readPassword("Access token: ");
+            return typed == null ? "" : new String(typed);
+        }
+        try {
+            return new String(stdin.readNBytes(TOKEN_BYTES_MAX), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new CommandFailedException(String.valueOf(e.getMessage()), e);
+        }
+    }
+}

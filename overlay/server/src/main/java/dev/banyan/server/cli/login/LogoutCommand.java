@@ -1,0 +1,27 @@
+package dev.banyan.server.cli.login;
+
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.client.StoredLogin;
+import picocli.CommandLine.Command;
+
+/** {@code banyan logout}: deletes the stored access token. */
+@Command(
+        name = "logout",
+        description = {
+            "Delete the stored access token.",
+            "Copies of the token remain valid until 'banyan access remove' ends its grant on the node."
+        },
+        footer = {"banyan logout"})
+public final class LogoutCommand implements Runnable {
+    private final Console console;
+
+    LogoutCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        StoredLogin login = StoredLogin.in(console.environment());
+        console.print(login.delete() ? "deleted " + login.file() : "no token is stored");
+    }
+}

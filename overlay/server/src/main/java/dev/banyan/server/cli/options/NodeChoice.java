@@ -1,0 +1,91 @@
+package dev.banyan.server.cli.options;
+
+import com.typesafe.config.ConfigException;
+import dev.banyan.overlay.node.config.NodeConfig;
+import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
+import dev.banyan.server.cli.client.RemoteNode;
+import dev.banyan.server.cli.client.StoredLogin;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Chooses between a remote node and the local one, for a command without {@code --node}. An access token in the environment always applies. Nothing else may
+ * redirect or break a script that uses the local node.
+ *
+ * @param config the default configuration file, which need not exist
+ */
+public record NodeChoice(Path config, Map<String, String> environment) {
+    private static final String VARIABLE = "the token in " + AccessToken.VARIABLE;
+
+    /** Whether a node has been set up here. Packages and checkouts come with configuration files, so these alone prove nothing. */
+    public boolean hasLocalNode() {
+        if (Files.notExists(config)) {
+            return false;
+        }
+        try {
+            Path state = Path.of(NodeConfig.glance(config).getString("banyan.state-directory"));
+            String[] files = state.toFile().list();
+            return files == null ? !Files.notExists(state) : files.length > 0;
+        } catch (ConfigException e) {
+            return true;
+        }
+    }
+
+    /** Returns the remote node; empty for the local one. */
+    Optional<RemoteNode> remote(Console console) {
+        String text = environment.get(AccessToken.VARIABLE);
+        StoredLogin login = StoredLogin.in(environment);
+        if (text == null && !login.exists()) {
+            return Optional.empty();
+        }
+        boolean isGiven = text != null && !text.isBlank();
+        if ((text != null && AccessToken.resembles(text)) || !hasLocalNode()) {
+            return Optional.of(configured(console));
+        }
+        if (text != null) {
+            console.note("banyan: using the node on this machine, because " + AccessToken.VARIABLE
+                    + (isGiven ? " is not an access token" : " is empty"));
+        } else if (console.errIsTerminal()) {
+            console.note("banyan: using the node on this machine, not the stored login; to use that, run 'export "
+                    + AccessToken.VARIABLE + "=$(banyan login --print)'");
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the node of the variable or else of the stored login, whether or not there is a local node. */
+    public RemoteNode configured(Console console) {
+        String text = environment.get(AccessToken.VARIABLE);
+        StoredLogin login = StoredLogin.in(environment);
+        if (text == null && login.exists()) {
+            return new RemoteNode(login.read(), "the token that 'banyan login' has stored", console);
+        }
+        if (text == null) {
+            throw new CommandFailedException(
+                    "there is no token; set " + AccessToken.VARIABLE + ", or run 'banyan login'", ExitCode.USAGE);
+        }
+        if (text.isBlank()) {
+            throw new CommandFailedException(
+                    AccessToken.VARIABLE + " is empty; check that the secret is available to this job, or unset it",
+                    ExitCode.USAGE);
+        }
+        return new RemoteNode(RemoteNode.parse(text, VARIABLE), VARIABLE, console);
+    }
+
+    /** Explains why a command that needs a local node cannot run for a user who has only a token. */
+    void requireNoRemoteUser(String command) {
+        String text = environment.get(AccessToken.VARIABLE);
+        boolean hasToken = (text != null && AccessToken.resembles(text))
+                || StoredLogin.in(environment).exists();
+        if (hasToken && !hasLocalNode()) {
+            throw new CommandFailedException(
+                    "'" + command + "' does not work with an access token; run it on the machine of a node. The remote"
+                            + " commands are deploy, deployments, rollback, send, transfers, releases, image, members and console",
+                    ExitCode.USAGE);
+        }
+    }
+}

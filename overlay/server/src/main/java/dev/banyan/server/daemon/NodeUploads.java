@@ -1,0 +1,76 @@
+package dev.banyan.server.daemon;
+
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.bulk.disk.SourceContent;
+import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
+import dev.banyan.overlay.listener.ListenerThreads;
+import dev.banyan.overlay.member.GroupMember;
+import dev.banyan.overlay.node.OverlayNode;
+import dev.banyan.server.admin.json.ImageRequest;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.image.NodeImages;
+import dev.banyan.server.upload.UploadCommands;
+import dev.banyan.server.upload.UploadLimits;
+import dev.banyan.server.upload.UploadStore;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** Connects the uploads of the remote port to a node's transfers and images. Thread-safe. */
+record NodeUploads(GroupMember group, NodeTransfers transfers, NodeImages images, UploadLimits limits)
+        implements UploadCommands.Node {
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(30);
+
+    /** Accepts uploads until the node ends. */
+    static UploadCommands start(OverlayNode node, NodeAdmin backend, UploadLimits limits) {
+        GroupMember group = node.member(node.settings().mainGroup());
+        UploadStore store = new UploadStore(
+                node.settings().stateDirectory().orElseThrow(),
+                limits,
+                node.storage().budget(),
+                System::nanoTime);
+        ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+            Thread thread = new Thread(task, "banyan-upload-expiry");
+            thread.setDaemon(true);
+            return thread;
+        });
+        var unused = timer.scheduleWithFixedDelay(
+                store::expire, EXPIRY_INTERVAL.toSeconds(), EXPIRY_INTERVAL.toSeconds(), TimeUnit.SECONDS);
+        var unusedEnd = node.ended().whenComplete((done, failure) -> {
+            timer.shutdown();
+            store.close();
+        });
+        return new UploadCommands(
+                store,
+                group.deploymentService().uploads(),
+                new NodeUploads(group, backend.transfers(), backend.images(), limits),
+                ListenerThreads.POOL);
+    }
+
+    @Override
+    public SendReport send(
+            String name,
+            SourceContent content,
+            Optional<DirectoryHeader> directory,
+            List<String> notes,
+            SendOptions options) {
+        return transfers.track(group.sender().sendUploaded(name, content, directory, notes, options), name, options);
+    }
+
+    @Override
+    public Optional<SourceContent> lastSent(String name) throws IOException {
+        return group.sender().lastSent(name);
+    }
+
+    @Override
+    public PushReport push(InputStream archive, long bytes, ImageRequest request, Consumer<String> authorise) {
+        return images.push(archive, bytes, limits.bytesMax(), request, authorise);
+    }
+}

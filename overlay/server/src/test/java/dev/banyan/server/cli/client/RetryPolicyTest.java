@@ -1,0 +1,65 @@
+package dev.banyan.server.cli.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Test;
+
+class RetryPolicyTest {
+    private final AtomicLong nanos = new AtomicLong();
+    private final List<String> notes = new ArrayList<>();
+    private final RetryPolicy policy = new RetryPolicy(nanos::get, time -> nanos.addAndGet(time.toNanos()), notes::add);
+
+    private long secondsWhile(BooleanSupplier retries) {
+        long start = nanos.get();
+        for (int attempt = 0; retries.getAsBoolean(); attempt++) {
+            assertThat(attempt).isLessThan(1000);
+        }
+        return Duration.ofNanos(nanos.get() - start).toSeconds();
+    }
+
+    @Test
+    void aNodeThatHasNeverRespondedIsGivenUpSoon() {
+        assertThat(secondsWhile(() -> policy.awaitRecovery("down"))).isEqualTo(30);
+        assertThat(notes).singleElement().asString().startsWith("down; retrying for up to 30");
+    }
+
+    @Test
+    void aNodeThatHasRespondedMayReboot() {
+        policy.responded();
+        assertThat(secondsWhile(() -> policy.awaitRecovery("down"))).isEqualTo(300);
+    }
+
+    @Test
+    void theTimeoutShortensTheWaitForAnOutage() {
+        policy.responded();
+        policy.limitTo(Duration.ofSeconds(10));
+        assertThat(secondsWhile(() -> policy.awaitRecovery("down"))).isEqualTo(10);
+    }
+
+    @Test
+    void anUnknownRolloutIsAwaitedOnlyAfterAnOutage() {
+        policy.responded();
+        assertThat(policy.awaitRejoin()).isFalse();
+        policy.awaitRecovery("down");
+        policy.responded();
+        assertThat(secondsWhile(policy::awaitRejoin)).isEqualTo(60);
+    }
+
+    @Test
+    void theAwaitedRolloutIsNamedOnceAndTheTimeoutEndsTheWait() {
+        policy.limitTo(Duration.ofSeconds(6));
+        for (int i = 0; i < 3; i++) {
+            policy.awaitTurn("shop is busy");
+        }
+
+        assertThatThrownBy(() -> policy.awaitTurn("shop is busy")).hasMessageContaining("nothing was changed");
+        assertThat(notes).containsExactly("shop is busy; waiting");
+        assertThat(policy.queued()).hasSeconds(6);
+    }
+}
