@@ -18,6 +18,10 @@ public final class DeploymentService {
     /** The directory in the state directory that holds, for each group, the versions of a deployer without a receive directory. */
     public static final String OWN_STORES = "deployed";
 
+
+    /** The entry of the state directory in which uploaded blobs wait for their manifest. It counts towards the storage limit. */
+    public static final String REGISTRY_UPLOADS = "registry-uploads";
+
     private final DeployContext context;
     private final PatchBases bases;
     private final Followers followers;
@@ -149,6 +153,11 @@ public final class DeploymentService {
      */
     public ImageCommands startImages(int mirrorPort) {
         images.start(mirrorPort);
+        return imageCommands;
+    }
+
+    /** The commands that {@link #startImages} has returned. */
+    public ImageCommands imageCommands() {
         return imageCommands;
     }
 

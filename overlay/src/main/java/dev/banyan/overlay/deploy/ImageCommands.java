@@ -1,5 +1,6 @@
 package dev.banyan.overlay.deploy;
 
+import java.nio.file.Files;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
@@ -187,7 +188,7 @@ public final class ImageCommands {
                 .toList();
         List<PushedImage> repeated = catalog.repeatedBy(added);
         List<PushedImage> expired =
-                withAuxiliary(catalog.expiredBy(added, context.neededImages().keySet()), added, selector);
+                withAuxiliary(catalog.expiredBy(added, context.neededImages().keySet()), added, sources, selector);
         context.records()
                 .writeImages(
                         context.host().group(),
@@ -198,7 +199,7 @@ public final class ImageCommands {
     }
 
     /** Adds the auxiliary images that go with a change. Blocking. */
-    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, String limit) {
+    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, List<Source> sources, String limit) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
         remaining.removeAll(catalog().repeatedBy(added));
         remaining.addAll(added);
@@ -207,9 +208,9 @@ public final class ImageCommands {
         ImageCatalog gone = new ImageCatalog(removed);
         Set<Application.Image> needed = context.neededImages().keySet();
         AuxiliaryExpiry expiry = new AuxiliaryExpiry(
-                (image, digest) -> Optional.of(copyOf(image))
-                        .filter(copy -> copy.layout().isPresent())
-                        .map(copy -> copy.blob(digest).isPresent()),
+(image, digest) -> sources.stream().filter(source -> source.digest().equals(image.digest())).map(Source::layout).findFirst()
+.or(() -> copyOf(image).layout())
+.map(layout -> Files.exists(layout.resolve("blobs").resolve(digest.replace(':', '/')))),
                 image -> added.contains(image) || needed.contains(Application.Image.of(image)));
         Stream<PushedImage> auxiliary = Stream.concat(removed.stream(), added.stream())
                 .map(image -> AuxiliaryImages.ownerOf(image.repository()))
@@ -250,7 +251,7 @@ public final class ImageCommands {
                         replies))
                 .thenCompose(named -> context.thread().call(Duration.ZERO, () -> {
                     requireUnneeded(named);
-                    List<PushedImage> images = withAuxiliary(named, List.of(), limit);
+                    List<PushedImage> images = withAuxiliary(named, List.of(), List.of(), limit);
                     context.records()
                             .writeImages(
                                     context.host().group(),

@@ -139,9 +139,15 @@ public final class NodeStorage {
                 .filter(path -> !path.endsWith(DeploymentService.OWN_STORES)
                         && !path.endsWith(PatchResources.SENT_DIRECTORY)
                         && others.stream().noneMatch(other -> other.startsWith(path)))
-                .map(path -> StoredItem.kept(
-                        path.endsWith(TOPICS) ? StorageKind.TOPICS : StorageKind.STATE, "", List.of(path)))
+                .map(path -> StoredItem.kept(kindOf(path), "", List.of(path)))
                 .toList();
+    }
+
+    private static StorageKind kindOf(Path stateEntry) {
+        if (stateEntry.endsWith(DeploymentService.REGISTRY_UPLOADS)) {
+            return StorageKind.PARTIAL;
+        }
+        return stateEntry.endsWith(TOPICS) ? StorageKind.TOPICS : StorageKind.STATE;
     }
 
     /** Measures the usage now. Blocking. */

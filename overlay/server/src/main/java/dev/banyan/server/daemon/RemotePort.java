@@ -1,5 +1,8 @@
 package dev.banyan.server.daemon;
 
+import dev.banyan.server.upload.UploadLimits;
+import dev.banyan.server.registry.PushRegistry;
+import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
 import dev.banyan.overlay.membership.ControlSystem;
@@ -42,6 +45,7 @@ final class RemotePort {
     private final AdminSettings admin;
     private final NodeAdmin backend;
     private final RemoteGateway gateway;
+    private final PushRegistry registry;
 
     // Guarded by this object.
     private final WarningBackoff warnings = new WarningBackoff();
@@ -59,6 +63,12 @@ final class RemotePort {
                 directory,
                 () -> new RemoteCertificates.NodeIdentity(
                         node.name(), own.signer(), own.trust().trusted()));
+        this.registry = new PushRegistry(
+                node.member(node.settings().mainGroup()).deploymentService().imageCommands(),
+                node.settings().stateDirectory().orElseThrow().resolve(DeploymentService.REGISTRY_UPLOADS),
+                node.storage().budget(),
+                new UploadLimits(2 << 20));
+        var unused = node.ended().whenComplete((done, failure) -> registry.close());
         this.gateway = new RemoteGateway(
                 settings,
                 tls,
@@ -74,6 +84,7 @@ final class RemotePort {
     /** The routes of other packages. Each needs a sample in {@code RemoteSamples} of the tests. */
     private List<RemoteRoute> features(ActorSystem<?> system) {
         List<RemoteRoute> routes = new ArrayList<>();
+        routes.addAll(registry.routes());
         return routes;
     }
 

@@ -1,5 +1,6 @@
 package dev.banyan.server.image;
 
+import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.ImageState;
@@ -47,6 +48,8 @@ public final class NodeImages implements ImageBackend {
         this.commands = commands;
         this.uploads = stateDirectory.resolve("image-uploads");
         ImageUpload.delete(uploads);
+        // Also if the remote port has been disabled since.
+        ImageUpload.delete(stateDirectory.resolve(DeploymentService.REGISTRY_UPLOADS));
     }
 
     @Override

@@ -64,7 +64,9 @@ final class AdminHttp {
                 tls.map(engines -> TLS.create(engines, TLSClosing.eagerClose())).orElse(PLAIN_TEXT);
         this.system = system;
         this.settings =
-                (ServerSettings) HttpSettings.of(admin, system.settings().config());
+                (ServerSettings) HttpSettings.of(admin, system.settings().config())
+// The routes of the remote port must know HEAD, so that they do not read a blob for it.
+.withTransparentHeadRequests(tls.isEmpty());
         this.routes = routes;
         this.log = new ConnectionLog(system.classicSystem());
         this.terminators = new MasterServerTerminator(log);

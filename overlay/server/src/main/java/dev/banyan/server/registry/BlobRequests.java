@@ -1,0 +1,134 @@
+package dev.banyan.server.registry;
+
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.mirror.oci.RegistryQuery;
+import dev.banyan.server.mirror.pushed.PushedPull;
+import dev.banyan.server.registry.RegistryException.Code;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Handles the requests below {@code /v2/NAME/blobs/}. Blocking; thread-safe. */
+record BlobRequests(StagingArea staging) {
+    /** The specification's form, and that of HTTP, which some clients send. */
+    private static final Pattern CONTENT_RANGE = Pattern.compile("(?:bytes[ =])?(\\d{1,18})-(\\d{1,18})(?:/(?:\\d+|\\*))?");
+
+    void pull(RegistryCall call) throws IOException {
+        VisibleContent.Blob blob = call.content().blob(call.reference()).orElseThrow(() -> unknown(call));
+        new PushedPull(call.exchange(), call.path(RegistryPath.BLOBS), List.of()).serveBlob(blob.file(), blob.repair());
+    }
+
+    void delete(RegistryCall call) throws IOException {
+        if (call.content().storedBlob(call.reference()).isPresent()) {
+            throw new RegistryException(
+                    Status.METHOD_NOT_ALLOWED,
+                    Code.UNSUPPORTED,
+                    "the blob is part of an image, and is deleted with it; delete the manifest instead");
+        }
+        if (!staging.remove(call.content().owner(), call.reference())) {
+            throw unknown(call);
+        }
+        call.exchange().respond(Status.ACCEPTED, 0);
+    }
+
+    private static RegistryException unknown(RegistryCall call) {
+        return new RegistryException(Status.NOT_FOUND, Code.BLOB_UNKNOWN, call.name() + " has no blob " + call.reference());
+    }
+
+    /** Mounts a blob, takes a whole one, or starts an upload. A mount ignores its source, because all visible blobs are shared. */
+    void start(RegistryCall call) throws IOException {
+        Optional<String> mounted = RegistryQuery.value(call.exchange(), "mount")
+                .filter(digest -> call.content().blob(digest).isPresent());
+        if (mounted.isPresent()) {
+            call.created(RegistryPath.BLOBS, mounted.get());
+            return;
+        }
+        Optional<String> digest = RegistryQuery.value(call.exchange(), "digest").map(RegistryCall::requireDigest);
+        BlobUpload upload = staging.start(call.content().owner());
+        if (digest.isEmpty()) {
+            respond(call, upload, Status.ACCEPTED);
+            return;
+        }
+        try {
+            staging.append(upload, OptionalLong.empty(), call.body());
+            staging.complete(upload, digest.get());
+        } finally {
+            // The client does not know the upload, so it cannot resume it.
+            staging.cancel(upload);
+        }
+        call.created(RegistryPath.BLOBS, digest.get());
+    }
+
+    void status(RegistryCall call) throws IOException {
+        respond(call, upload(call), Status.NO_CONTENT);
+    }
+
+    void append(RegistryCall call) throws IOException {
+        BlobUpload upload = upload(call);
+        write(call, upload);
+        respond(call, upload, Status.ACCEPTED);
+    }
+
+    void complete(RegistryCall call) throws IOException {
+        BlobUpload upload = upload(call);
+        String digest = RegistryCall.requireDigest(
+                RegistryQuery.value(call.exchange(), "digest").orElse(""));
+        write(call, upload);
+        staging.complete(upload, digest);
+        call.created(RegistryPath.BLOBS, digest);
+    }
+
+    void cancel(RegistryCall call) throws IOException {
+        staging.cancel(upload(call));
+        call.exchange().respond(Status.NO_CONTENT, 0);
+    }
+
+    private BlobUpload upload(RegistryCall call) {
+        return staging.upload(call.content().owner(), call.reference());
+    }
+
+    private void write(RegistryCall call, BlobUpload upload) throws IOException {
+        try {
+            staging.append(upload, offset(call), call.body());
+        } catch (RegistryException e) {
+            if (e.status() == Status.RANGE_NOT_SATISFIABLE) {
+                describe(call, upload);
+            }
+            throw e;
+        }
+    }
+
+    private static OptionalLong offset(RegistryCall call) {
+        String header = call.exchange().header("Content-Range").map(String::strip).orElse(null);
+        OptionalLong length = call.body().length();
+        if (header == null || length.equals(OptionalLong.of(0))) {
+            return OptionalLong.empty();
+        }
+        Matcher range = CONTENT_RANGE.matcher(header);
+        long bytes = range.matches() ? Long.parseLong(range.group(2)) - Long.parseLong(range.group(1)) + 1 : 0;
+        if (bytes <= 0 || length.orElse(bytes) != bytes) {
+            throw new RegistryException(
+                    Status.RANGE_NOT_SATISFIABLE,
+                    Code.BLOB_UPLOAD_INVALID,
+                    "the Content-Range '" + header + "' does not name the first and the last byte of the chunk");
+        }
+        return OptionalLong.of(Long.parseLong(range.group(1)));
+    }
+
+    private static void respond(RegistryCall call, BlobUpload upload, int status) throws IOException {
+        describe(call, upload);
+        call.exchange().respond(status, 0);
+    }
+
+    private static void describe(RegistryCall call, BlobUpload upload) {
+        call.exchange()
+                .responseHeaders()
+                .set("Location", "/v2/" + call.name() + "/blobs/uploads/" + upload.id())
+                .set("Docker-Upload-UUID", upload.id())
+                .set("Range", "0-" + Math.max(0, upload.bytes() - 1));
+    }
+}

@@ -1,0 +1,138 @@
+package dev.banyan.server.registry;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.text.NameList;
+import dev.banyan.server.admin.json.PushReport;
+import dev.banyan.server.image.PushProgress;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.registry.RegistryException.Code;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Records pushes and removals, and waits until the members have them. Blocking; thread-safe. */
+final class Delivery {
+    /** How long a request waits for one step. The members continue afterwards. */
+    static final Duration TIMEOUT = Duration.ofMinutes(15);
+
+    private static final Duration POLL_MIN = Duration.ofMillis(20);
+    private static final Duration POLL_MAX = Duration.ofMillis(500);
+    private static final int NAMES_MAX = 5;
+
+    private record Attempt(String repository, String digest, String selector) {
+        static Attempt of(PushedImage image) {
+            return new Attempt(AuxiliaryImages.ownerOf(image.repository()), image.digest(), image.selector());
+        }
+    }
+
+    private final ImageCommands commands;
+
+    /** Bounded by the catalog. */
+    private final Set<Attempt> unconfirmed = ConcurrentHashMap.newKeySet();
+
+    Delivery(ImageCommands commands) {
+        this.commands = commands;
+    }
+
+    /** Stores and records one manifest under its tags. The layout is no longer needed afterwards. */
+    List<PushedImage> record(List<ImageCommands.Source> sources, String selector) throws InterruptedException {
+        List<PushedImage> added = await(
+                        commands.push(sources, new ImageCommands.Options(selector, OptionalInt.empty(), false, 0)))
+                .added();
+        unconfirmed.add(Attempt.of(added.get(0)));
+        unconfirmed.removeIf(attempt -> commands.catalog().withAuxiliary(attempt.repository()).stream()
+                .noneMatch(image -> Attempt.of(image).equals(attempt)));
+        return added;
+    }
+
+    /** Whether a push of this image through this node is still waiting for the members, or has failed. */
+    boolean isUnconfirmed(PushedImage image) {
+        return unconfirmed.contains(Attempt.of(image));
+    }
+
+    /** Returns when this node and all targets that are online serve the manifest. As in any registry, a later push may have moved its tag meanwhile. */
+    void confirm(List<PushedImage> added) throws InterruptedException {
+        PushProgress progress = new PushProgress();
+        long startNanos = System.nanoTime();
+        long pauseMillis = POLL_MIN.toMillis();
+        while (true) {
+            List<PushedImage> images = current(added);
+            List<PushReport.Member> members = await(commands.states(images, true)).entrySet().stream()
+                    .map(one -> new PushReport.Member(
+                            one.getKey(),
+                            one.getValue().kind().name(),
+                            one.getValue().detail()))
+                    .toList();
+            progress.update(System.nanoTime(), members);
+            boolean isHere = images.stream()
+                    .allMatch(image -> commands.copyOf(image).layout().isPresent());
+            if ((progress.hasEnded() && isHere) || System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
+                break;
+            }
+            TimeUnit.MILLISECONDS.sleep(pauseMillis + members.size());
+            pauseMillis = Math.min(POLL_MAX.toMillis(), pauseMillis * 3 / 2);
+        }
+        Optional<String> failure = progress.failure(0);
+        if (failure.isPresent()) {
+            throw refusal(failure.get() + ": " + notReady(progress)
+                    + "; it stays recorded, and 'banyan image status' shows the members");
+        }
+        unconfirmed.remove(Attempt.of(added.get(0)));
+    }
+
+    /** A concurrent push of the same image replaces the record, so the record is looked up for every survey. */
+    private List<PushedImage> current(List<PushedImage> added) {
+        PushedImage own = added.get(0);
+        return commands.catalog().of(own.repository()).stream()
+                .filter(image -> image.equals(own) || image.repeats(own))
+                .findFirst()
+                .map(image -> commands.catalog().ofPush(image.push().id()))
+                .filter(images -> !images.isEmpty())
+                .orElseThrow(() -> refusal("the image was removed or has expired before the members had it"));
+    }
+
+    private static String notReady(PushProgress progress) {
+        return NameList.abbreviated(
+                progress.members().stream()
+                        .filter(member -> !member.state().equals("READY"))
+                        .map(member -> member.name() + " ("
+                                + (member.detail().isEmpty() ? member.state().toLowerCase(Locale.ROOT) : member.detail())
+                                + ")")
+                        .toList(),
+                NAMES_MAX);
+    }
+
+    /** Removes a tag or a digest within a selector, and returns when the members that respond no longer serve it. */
+    void remove(String repository, String reference, String limit) throws InterruptedException {
+        await(commands.remove(repository, reference, limit));
+    }
+
+    private static <T> T await(CompletableFuture<T> step) throws InterruptedException {
+        try {
+            return step.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            throw refusal("the node has not finished within " + TIMEOUT.toMinutes() + " minutes; see its log");
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof OverlayException refused) {
+                throw refusal(String.valueOf(refused.getMessage()));
+            }
+            throw new IllegalStateException(e.getCause());
+        }
+    }
+
+    /** Not 5xx, for which Docker and podman do not show the message. */
+    private static RegistryException refusal(String message) {
+        return new RegistryException(Status.CONFLICT, Code.DENIED, message);
+    }
+}

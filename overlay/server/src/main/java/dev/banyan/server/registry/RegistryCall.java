@@ -1,0 +1,49 @@
+package dev.banyan.server.registry;
+
+import dev.banyan.server.http.Exchange;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.mirror.oci.RegistryPath;
+import dev.banyan.server.registry.RegistryException.Code;
+import java.io.IOException;
+import java.util.regex.Pattern;
+
+/**
+ * One request for a repository that the caller may use.
+ *
+ * @param name the repository as the client has written it
+ * @param reference the last segment of the path: a tag, a digest or the ID of an upload; may be empty
+ */
+record RegistryCall(Exchange exchange, RequestBody body, VisibleContent content, String name, String reference) {
+    private static final Pattern DIGEST = Pattern.compile("sha256:[0-9a-f]{64}");
+
+    /** Tags cannot contain a colon. */
+    boolean isByDigest() {
+        return reference.contains(":");
+    }
+
+    RegistryPath path(String kind) {
+        return new RegistryPath(name, kind, reference);
+    }
+
+    static boolean isDigest(String text) {
+        return DIGEST.matcher(text).matches();
+    }
+
+    static String requireDigest(String text) {
+        if (!isDigest(text)) {
+            throw new RegistryException(
+                    Status.BAD_REQUEST,
+                    Code.DIGEST_INVALID,
+                    "'" + text + "' is not a supported digest; use sha256: and 64 hexadecimal digits");
+        }
+        return text;
+    }
+
+    /** Responds that a blob or manifest exists now. */
+    void created(String kind, String digest) throws IOException {
+        exchange.responseHeaders()
+                .set("Location", new RegistryPath(name, kind, digest).toString())
+                .set("Docker-Content-Digest", digest);
+        exchange.respond(Status.CREATED, 0);
+    }
+}

@@ -1,0 +1,219 @@
+package dev.banyan.server.registry;
+
+import dev.banyan.overlay.bulk.disk.RecursiveDelete;
+import dev.banyan.overlay.storage.DiskBudget;
+import dev.banyan.server.mirror.common.Status;
+import dev.banyan.server.registry.RegistryException.Code;
+import dev.banyan.server.upload.UploadLimits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The unfinished uploads, and the blobs that wait for their manifest. Each belongs to one grant, and none survives a restart. Blocking; thread-safe. */
+final class StagingArea {
+    /** A blob is deleted this long after the last request for it, unless a manifest has referred to it. */
+    static final Duration BLOB_TIMEOUT = Duration.ofHours(1);
+
+    /** A blob that has become part of an image stays this long, for the concurrent pushes that have already found it here. */
+    static final Duration RELEASE_DELAY = Duration.ofMinutes(2);
+
+    /** The unfinished uploads of one grant. Some clients start all layers at once, and an image can have 127. */
+    static final int UPLOADS_MAX = 256;
+
+    /** The waiting blobs of one grant. */
+    static final int BLOBS_MAX = 2048;
+
+    /** At the limit, a new upload replaces one that has been idle this long, so that cancelled jobs do not block later ones. */
+    static final Duration REPLACEABLE_AFTER = Duration.ofMinutes(3);
+
+    private static final Logger LOG = LoggerFactory.getLogger(StagingArea.class);
+
+    record Owner(String grant, String repository) {}
+
+    private record Key(Owner owner, String digest) {}
+
+    private record Blob(Path file, long expiresNanos) {}
+
+    private final Path directory;
+    private final UploadLimits limits;
+    private final DiskBudget budget;
+    private final LongSupplier nanoClock;
+
+    /** By ID. Guarded by this object. */
+    private final Map<String, BlobUpload> uploads = new HashMap<>();
+
+    /** Guarded by this object. */
+    private final Map<Key, Blob> blobs = new HashMap<>();
+
+    /** Deletes what an earlier run has left in the directory. */
+    StagingArea(Path directory, UploadLimits limits, DiskBudget budget, LongSupplier nanoClock) {
+        this.directory = directory;
+        this.limits = limits;
+        this.budget = budget;
+        this.nanoClock = nanoClock;
+        delete(directory);
+    }
+
+    /** Returns an unused path for a temporary file or directory, which the caller deletes. */
+    Path newPath() throws IOException {
+        if (Files.notExists(directory)) {
+            Files.createDirectories(directory);
+            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
+                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+            }
+        }
+        return directory.resolve(UUID.randomUUID().toString());
+    }
+
+    synchronized BlobUpload start(Owner owner) throws IOException {
+        if (blobs.keySet().stream().filter(key -> isOf(owner, key.owner())).count() >= BLOBS_MAX) {
+            throw tooMany(owner, BLOBS_MAX + " blobs that wait for a manifest");
+        }
+        List<BlobUpload> own = uploads.values().stream()
+                .filter(upload -> isOf(owner, upload.owner()))
+                .toList();
+        if (own.size() >= UPLOADS_MAX) {
+            cancel(own.stream()
+                    .max(Comparator.comparingLong(BlobUpload::idleNanos))
+                    .filter(upload -> upload.idleNanos() >= REPLACEABLE_AFTER.toNanos())
+                    .orElseThrow(() -> tooMany(owner, UPLOADS_MAX + " unfinished uploads")));
+        }
+        BlobUpload upload = new BlobUpload(owner, Files.createFile(newPath()), nanoClock);
+        uploads.put(upload.id(), upload);
+        return upload;
+    }
+
+    private static boolean isOf(Owner one, Owner other) {
+        return one.grant().equals(other.grant());
+    }
+
+    private static RegistryException tooMany(Owner owner, String what) {
+        return new RegistryException(
+                Status.TOO_MANY_REQUESTS,
+                Code.TOOMANYREQUESTS,
+                "the grant " + owner.grant() + " has " + what + ", which is the limit; retry later");
+    }
+
+    /** Fails alike for an upload that does not exist and for one of another owner. */
+    synchronized BlobUpload upload(Owner owner, String id) {
+        return Optional.ofNullable(uploads.get(id))
+                .filter(upload -> upload.owner().equals(owner) && !upload.isExpired())
+                .orElseThrow(BlobUpload::unknown);
+    }
+
+    /** As {@link BlobUpload#append}. An upload that exceeds the size limit or the disk is cancelled. */
+    void append(BlobUpload upload, OptionalLong offset, RequestBody body) throws IOException {
+        try {
+            upload.append(offset, body, limits, budget);
+        } catch (IOException e) {
+            cancel(upload);
+            throw e;
+        } catch (RegistryException e) {
+            if (e.status() == Status.CONTENT_TOO_LARGE) {
+                cancel(upload);
+            }
+            throw e;
+        }
+    }
+
+    /** Turns an upload into a waiting blob, or cancels it if it does not have this digest. */
+    synchronized void complete(BlobUpload upload, String digest) {
+        String actual = upload.complete();
+        if (!actual.equals(digest)) {
+            cancel(upload);
+            throw new RegistryException(
+                    Status.BAD_REQUEST,
+                    Code.DIGEST_INVALID,
+                    "the " + upload.bytes() + " uploaded bytes have the digest " + actual + ", not " + digest);
+        }
+        Key key = new Key(upload.owner(), digest);
+        Blob earlier = blobs.get(key);
+        keep(key, earlier == null ? upload.file() : earlier.file(), BLOB_TIMEOUT);
+        uploads.remove(upload.id());
+        if (earlier != null) {
+            delete(upload.file());
+        }
+    }
+
+    private void keep(Key key, Path file, Duration time) {
+        blobs.put(key, new Blob(file, nanoClock.getAsLong() + time.toNanos()));
+    }
+
+    /** Idempotent, and without effect on an upload that is complete. */
+    synchronized void cancel(BlobUpload upload) {
+        upload.end();
+        if (uploads.remove(upload.id()) != null) {
+            budget.release(upload.file());
+            delete(upload.file());
+        }
+    }
+
+    /** Returns a waiting blob of a grant in one of the accepted repositories, and postpones its expiry. */
+    synchronized Optional<Path> find(String grant, Predicate<String> repositories, String digest) {
+        for (Map.Entry<Key, Blob> blob : blobs.entrySet()) {
+            Key key = blob.getKey();
+            if (key.digest().equals(digest)
+                    && key.owner().grant().equals(grant)
+                    && repositories.test(key.owner().repository())) {
+                keep(key, blob.getValue().file(), BLOB_TIMEOUT);
+                return Optional.of(blob.getValue().file());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** These blobs of a grant have become part of a stored image. */
+    synchronized void release(String grant, Collection<String> digests) {
+        Map.copyOf(blobs).forEach((key, blob) -> {
+            if (key.owner().grant().equals(grant) && digests.contains(key.digest())) {
+                keep(key, blob.file(), RELEASE_DELAY);
+            }
+        });
+    }
+
+    /** Deletes a waiting blob, and returns whether there was one. */
+    synchronized boolean remove(Owner owner, String digest) {
+        Optional<Blob> removed = Optional.ofNullable(blobs.remove(new Key(owner, digest)));
+        removed.ifPresent(blob -> delete(blob.file()));
+        return removed.isPresent();
+    }
+
+    /** Deletes the uploads and blobs whose time is up. */
+    synchronized void expire() {
+        uploads.values().stream().filter(BlobUpload::isExpired).toList().forEach(this::cancel);
+        Map.copyOf(blobs).forEach((key, blob) -> {
+            if (nanoClock.getAsLong() - blob.expiresNanos() > 0) {
+                remove(key.owner(), key.digest());
+            }
+        });
+    }
+
+    /** Deletes everything. */
+    synchronized void clear() {
+        List.copyOf(uploads.values()).forEach(this::cancel);
+        blobs.clear();
+        delete(directory);
+    }
+
+    static void delete(Path path) {
+        try {
+            RecursiveDelete.delete(path);
+        } catch (IOException e) {
+            LOG.warn("cannot delete {}: {}; delete it manually", path, e.toString());
+        }
+    }
+}

@@ -1,0 +1,111 @@
+package dev.banyan.server.registry;
+
+import dev.banyan.overlay.deploy.ImageCommands;
+import dev.banyan.overlay.deploy.ServedImage;
+import dev.banyan.overlay.deploy.core.AuxiliaryImages;
+import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.deploy.core.Selectors;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.Verb;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The images and blobs that a request for one repository may know of. Every lookup of the registry goes through it, so no response depends on content
+ * outside the caller's grant. Blocking.
+ */
+record VisibleContent(ImageCommands commands, StagingArea staging, Caller caller, String repository) {
+    /** @param repair has the node replace the file if it is damaged */
+    record Blob(Path file, Runnable repair) {}
+
+    StagingArea.Owner owner() {
+        return new StagingArea.Owner(caller.grant().name(), repository);
+    }
+
+    /** The grant's selector; empty for all members. */
+    String selector() {
+        return caller.grant().permissions().selector();
+    }
+
+    /** Those of the repository, the newest first. */
+    List<PushedImage> images() {
+        return commands.catalog().withAuxiliary(repository).stream()
+                .filter(this::isVisible)
+                .toList();
+    }
+
+    private boolean isVisible(PushedImage image) {
+        return caller.covers(image.selector()) || reachesAllMembers(image);
+    }
+
+    /** Whether an image targets every member of the grant. */
+    boolean reachesAllMembers(PushedImage image) {
+        return Selectors.implies(selector(), image.selector());
+    }
+
+    /** A caller that may push shares blobs among all its repositories, so that it uploads none that the node has. */
+    private boolean sharesBlobsWith(String other) {
+        return other.equals(repository) || caller.can(Verb.PUSH, other);
+    }
+
+    /** Finds a blob in a stored image, without reading it. */
+    Optional<Blob> storedBlob(String digest) {
+        return storedBlobs(digest).findFirst();
+    }
+
+    private Stream<Blob> storedBlobs(String digest) {
+        return commands.catalog().all().stream()
+                .filter(image -> sharesBlobsWith(AuxiliaryImages.ownerOf(image.repository())) && isVisible(image))
+                .map(commands::copyOf)
+                .flatMap(copy -> blobOf(copy, digest).stream());
+    }
+
+    private static Optional<Blob> blobOf(ServedImage copy, String digest) {
+        return copy.blob(digest).map(file -> new Blob(file, copy.verify()));
+    }
+
+    private Optional<Path> stagedBlob(String digest) {
+        return staging.find(caller.grant().name(), this::sharesBlobsWith, digest);
+    }
+
+    /** Finds a stored or waiting blob, without reading it. */
+    Optional<Blob> blob(String digest) {
+        return storedBlob(digest)
+                .or(() -> stagedBlob(digest).map(file -> new Blob(file, () -> staging.remove(owner(), digest))));
+    }
+
+    /** Finds a blob that has its digest. A waiting one was verified when it arrived; a stored one is read, and repaired if it is damaged. */
+    Optional<Path> intactBlob(String digest) throws IOException {
+        Optional<Path> staged = stagedBlob(digest);
+        if (staged.isPresent()) {
+            return staged;
+        }
+        for (Blob blob : storedBlobs(digest).toList()) {
+            if (hasDigest(blob.file(), digest)) {
+                return Optional.of(blob.file());
+            }
+            blob.repair().run();
+        }
+        return Optional.empty();
+    }
+
+    private static boolean hasDigest(Path file, String digest) throws IOException {
+        MessageDigest actual = Sha256.create();
+        try (InputStream in = new DigestInputStream(Files.newInputStream(file), actual)) {
+            in.transferTo(OutputStream.nullOutputStream());
+            return Sha256.text(actual.digest()).equals(digest);
+        } catch (NoSuchFileException e) {
+            return false;
+        }
+    }
+}

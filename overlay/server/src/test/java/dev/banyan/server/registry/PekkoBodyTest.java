@@ -1,0 +1,33 @@
+package dev.banyan.server.registry;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.typesafe.config.ConfigFactory;
+import java.time.Duration;
+import org.apache.pekko.actor.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntities;
+import org.apache.pekko.stream.Materializer;
+import org.apache.pekko.stream.javadsl.Source;
+import org.junit.jupiter.api.Test;
+
+class PekkoBodyTest {
+    @Test
+    void aStalledBodyEndsItsRequestAndItsConnection() {
+        ActorSystem system = ActorSystem.create("stalled", ConfigFactory.defaultReference());
+        try {
+            PekkoBody body = new PekkoBody(
+                    HttpEntities.create(ContentTypes.APPLICATION_OCTET_STREAM, 10, Source.never()),
+                    Materializer.matFromSystem(system),
+                    Duration.ofMillis(10));
+
+            assertThatThrownBy(body::next)
+                    .isInstanceOfSatisfying(
+                            RegistryException.class, e -> assertThat(e.status()).isEqualTo(408));
+            assertThat(body.isUnfinished()).isTrue();
+        } finally {
+            system.terminate();
+        }
+    }
+}

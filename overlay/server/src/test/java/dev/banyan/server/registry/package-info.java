@@ -1,0 +1,2 @@
+/** Tests of the registry on the remote port. */
+package dev.banyan.server.registry;
