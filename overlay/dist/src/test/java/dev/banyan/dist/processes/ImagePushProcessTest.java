@@ -98,7 +98,7 @@ class ImagePushProcessTest {
         return directory.resolve("shop.tar");
     }
 
-    private Process startContainerd() throws IOException {
+    static Process startContainerd(Path directory) throws IOException {
         Path config = Files.writeString(directory.resolve("containerd.toml"), """
                 version = 2
                 root = "DIR/containerd/root"
@@ -120,7 +120,7 @@ class ImagePushProcessTest {
     @EnabledIf("canRunContainers")
     void aMemberThatJoinsAfterThePusherHasGoneRunsTheImageInContainerd() throws Exception {
         Path image = image();
-        Process containerd = startContainerd();
+        Process containerd = startContainerd(directory);
         try (ProcessFleet fleet = fleet()) {
             startThree(fleet);
             NodeProcess pusher = fleet.node("n2");

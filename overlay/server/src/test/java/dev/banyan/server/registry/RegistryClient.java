@@ -22,19 +22,19 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /** A client of the distribution API. A path that does not start with a slash follows {@code /v2/}. JSON is written with single quotes. */
-record RegistryClient(HttpClient http, URI base, String password) {
+public record RegistryClient(HttpClient http, URI base, String password) {
     static final String CONFIG = "application/vnd.oci.image.config.v1+json";
 
-    record Reply(HttpResponse<byte[]> response) {
+    public record Reply(HttpResponse<byte[]> response) {
         int status() {
             return response.statusCode();
         }
 
-        byte[] body() {
+        public byte[] body() {
             return response.body();
         }
 
-        String header(String name) {
+        public String header(String name) {
             return response.headers().firstValue(name).orElse("");
         }
 
@@ -50,7 +50,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
             }
         }
 
-        Reply is(int status) {
+        public Reply is(int status) {
             assertThat(status())
                     .as("%s: %s", response.request(), new String(body(), StandardCharsets.UTF_8))
                     .isEqualTo(status);
@@ -64,7 +64,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
         }
     }
 
-    static RegistryClient ofToken(String text) {
+    public static RegistryClient ofToken(String text) {
         AccessToken token = AccessToken.parse(text);
         return new RegistryClient(
                 HttpClient.newBuilder()
@@ -75,7 +75,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
                 text);
     }
 
-    static RegistryClient ofMirror(int port) {
+    public static RegistryClient ofMirror(int port) {
         return new RegistryClient(
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
                 URI.create("http://127.0.0.1:" + port),
@@ -104,7 +104,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
         return send(method, path, BodyPublishers.noBody(), headers);
     }
 
-    Reply get(String path, String... headers) {
+    public Reply get(String path, String... headers) {
         return send("GET", path, headers);
     }
 
@@ -126,7 +126,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
     }
 
     /** Uploads the blobs of an image, and returns its manifest. */
-    byte[] image(String repository, String architecture, byte[]... layers) {
+    public byte[] image(String repository, String architecture, byte[]... layers) {
         byte[] config = TestArchive.json("{'os':'linux','architecture':'" + architecture + "'}");
         return TestArchive.json("{'schemaVersion':2,'mediaType':'%s','config':%s,'layers':%s}"
                 .formatted(
@@ -137,12 +137,12 @@ record RegistryClient(HttpClient http, URI base, String password) {
                                 .toList()));
     }
 
-    byte[] image(String repository, String layer) {
+    public byte[] image(String repository, String layer) {
         return image(repository, "amd64", TestArchive.json(layer));
     }
 
     /** Uploads the blobs of an artifact, and returns its manifest, which ends with the further fields. */
-    byte[] artifact(String repository, byte[] subject, String configType, String fields) {
+    public byte[] artifact(String repository, byte[] subject, String configType, String fields) {
         return TestArchive.json("{'schemaVersion':2,'config':%s,'layers':[],'subject':%s%s}"
                 .formatted(
                         blob(repository, configType, TestArchive.json("{}")),
@@ -150,7 +150,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
                         fields));
     }
 
-    static byte[] index(String fields, byte[]... manifests) {
+    public static byte[] index(String fields, byte[]... manifests) {
         return TestArchive.json("{'schemaVersion':2,'mediaType':'%s','manifests':%s%s}"
                 .formatted(
                         ManifestTypes.OCI_INDEX,
@@ -160,7 +160,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
                         fields));
     }
 
-    Reply put(String repository, String reference, byte[] manifest) {
+    public Reply put(String repository, String reference, byte[] manifest) {
         try {
             String type = new ObjectMapper().readTree(manifest).path("mediaType").asText(ManifestTypes.OCI_MANIFEST);
             return send("PUT", repository + "/manifests/" + reference, manifest, "Content-Type", type);
@@ -169,7 +169,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
         }
     }
 
-    Reply put(String repository, byte[] manifest) {
+    public Reply put(String repository, byte[] manifest) {
         return put(repository, Sha256.of(manifest), manifest);
     }
 
@@ -178,7 +178,7 @@ record RegistryClient(HttpClient http, URI base, String password) {
     }
 
     /** The digests of the referrers on the first page. */
-    List<String> referrers(String repository, byte[] subject, String query) {
+    public List<String> referrers(String repository, byte[] subject, String query) {
         return get(repository + "/referrers/" + Sha256.of(subject) + query)
                 .is(200)
                 .json()
