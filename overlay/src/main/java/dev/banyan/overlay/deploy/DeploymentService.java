@@ -18,7 +18,6 @@ public final class DeploymentService {
     /** The directory in the state directory that holds, for each group, the versions of a deployer without a receive directory. */
     public static final String OWN_STORES = "deployed";
 
-
     /** The entry of the state directory in which uploaded blobs wait for their manifest. It counts towards the storage limit. */
     public static final String REGISTRY_UPLOADS = "registry-uploads";
 

@@ -1,6 +1,5 @@
 package dev.banyan.overlay.deploy;
 
-import java.nio.file.Files;
 import dev.banyan.overlay.DirectoryOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Savings;
@@ -16,6 +15,7 @@ import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.overlay.security.CertificateNames;
 import dev.banyan.overlay.text.NameList;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.SortedMap;
@@ -199,7 +198,8 @@ public final class ImageCommands {
     }
 
     /** Adds the auxiliary images that go with a change. Blocking. */
-    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, List<Source> sources, String limit) {
+    private List<PushedImage> withAuxiliary(
+            List<PushedImage> removed, List<PushedImage> added, List<Source> sources, String limit) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
         remaining.removeAll(catalog().repeatedBy(added));
         remaining.addAll(added);
@@ -208,9 +208,12 @@ public final class ImageCommands {
         ImageCatalog gone = new ImageCatalog(removed);
         Set<Application.Image> needed = context.neededImages().keySet();
         AuxiliaryExpiry expiry = new AuxiliaryExpiry(
-(image, digest) -> sources.stream().filter(source -> source.digest().equals(image.digest())).map(Source::layout).findFirst()
-.or(() -> copyOf(image).layout())
-.map(layout -> Files.exists(layout.resolve("blobs").resolve(digest.replace(':', '/')))),
+                (image, digest) -> sources.stream()
+                        .filter(source -> source.digest().equals(image.digest()))
+                        .map(Source::layout)
+                        .findFirst()
+                        .or(() -> copyOf(image).layout())
+                        .map(layout -> Files.exists(layout.resolve("blobs").resolve(digest.replace(':', '/')))),
                 image -> added.contains(image) || needed.contains(Application.Image.of(image)));
         Stream<PushedImage> auxiliary = Stream.concat(removed.stream(), added.stream())
                 .map(image -> AuxiliaryImages.ownerOf(image.repository()))

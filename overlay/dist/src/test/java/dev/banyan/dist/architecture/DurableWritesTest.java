@@ -58,6 +58,8 @@ class DurableWritesTest {
                         "ImageUpload",
                         "ArchiveFiles",
                         "VerifiedImage",
+                        "BlobUpload",
+                        "ManifestPush",
                         // Appends to the operator's configuration, synchronously.
                         "RootAccess",
                         // The output of a command, and of the build.

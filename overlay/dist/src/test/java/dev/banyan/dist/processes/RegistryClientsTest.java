@@ -7,6 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.CommandProcess;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.image.TestArchive;
 import dev.banyan.server.registry.RegistryClient;
@@ -61,10 +62,10 @@ class RegistryClientsTest {
         nodes.join(nodes.token("--name", "web"), "web").succeeds();
         nodes.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + MIRROR, "banyan.bulk.patch=always");
         token = grant("ci", "role=web");
-        Files.writeString(
-                Files.createDirectories(root.resolve("certs")).resolve("ca.crt"), banyan("access", "ca"));
+        Files.writeString(Files.createDirectories(root.resolve("certs")).resolve("ca.crt"), banyan("access", "ca"));
         DAEMONS.add(ImagePushProcessTest.startContainerd(root));
-        run("mkdir files && cp -L --parents /bin/cat $(ldd /bin/cat | grep -o '/[^ ]*') files && tar -cf base.tar -C files .");
+        run(
+                "mkdir files && cp -L --parents /bin/cat $(ldd /bin/cat | grep -o '/[^ ]*') files && tar -cf base.tar -C files .");
         awaitMember("web");
     }
 
@@ -168,7 +169,8 @@ class RegistryClientsTest {
     void dockerPushesAndUploadsNoLayerTwice() throws IOException {
         save("docker");
         String registry = DOCKER_ADDRESS + ":" + PORT;
-        // The daemon has namespaces of its own, so it changes neither the host's network nor its files. A socket leads to the port.
+        // The daemon has namespaces of its own, so it changes neither the host's network nor its files. A socket leads
+        // to the port.
         Files.writeString(root.resolve("dockerd.sh"), """
                 mount -t tmpfs none /run
                 mount -t tmpfs none /etc/docker
@@ -260,7 +262,8 @@ class RegistryClientsTest {
         for (int build = 1; build <= 2; build++) {
             children.clear();
             for (String platform : List.of("amd64", "arm64")) {
-                byte[] child = client.image("shop/multi", platform, TestArchive.gzip(layer(platform.hashCode(), build)));
+                byte[] child =
+                        client.image("shop/multi", platform, TestArchive.gzip(layer(platform.hashCode(), build)));
                 client.put("shop/multi", child).is(201);
                 children.add(child);
                 if (build == 2) {
@@ -299,7 +302,8 @@ class RegistryClientsTest {
 
             client.put("shop/old", image).is(201);
             assertThat(old.get("shop/old/manifests/" + Sha256.of(image)).body()).isEqualTo(image);
-            assertThat(client.put("shop/old", sbom).is(201).header("OCI-Subject")).isEmpty();
+            assertThat(client.put("shop/old", sbom).is(201).header("OCI-Subject"))
+                    .isEmpty();
             client.put("shop/old", fallback, RegistryClient.index("", sbom)).is(201);
             old.get("shop/old/referrers/" + Sha256.of(image)).is(404);
             assertThat(old.get("shop/old/manifests/" + fallback).body()).isEqualTo(RegistryClient.index("", sbom));

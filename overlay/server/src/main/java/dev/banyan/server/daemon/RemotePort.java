@@ -1,10 +1,8 @@
 package dev.banyan.server.daemon;
 
-import dev.banyan.server.upload.UploadLimits;
-import dev.banyan.server.registry.PushRegistry;
-import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.membership.ControlSystem;
 import dev.banyan.overlay.node.OverlayNode;
 import dev.banyan.overlay.security.NodeTls;
@@ -20,6 +18,7 @@ import dev.banyan.server.access.http.RemoteRoute;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.routes.AdminServer;
 import dev.banyan.server.admin.routes.RemoteGateway;
+import dev.banyan.server.registry.PushRegistry;
 import dev.banyan.server.upload.UploadLimits;
 import dev.banyan.tree.config.Section;
 import java.io.IOException;
@@ -67,7 +66,7 @@ final class RemotePort {
                 node.member(node.settings().mainGroup()).deploymentService().imageCommands(),
                 node.settings().stateDirectory().orElseThrow().resolve(DeploymentService.REGISTRY_UPLOADS),
                 node.storage().budget(),
-                new UploadLimits(2 << 20));
+                new UploadLimits(settings.uploadBytesMax()));
         var unused = node.ended().whenComplete((done, failure) -> registry.close());
         this.gateway = new RemoteGateway(
                 settings,

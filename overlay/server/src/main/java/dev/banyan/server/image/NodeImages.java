@@ -1,7 +1,7 @@
 package dev.banyan.server.image;
 
-import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.deploy.DeploymentService;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.ImageState;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;

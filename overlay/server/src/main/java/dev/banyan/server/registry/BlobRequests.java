@@ -15,7 +15,8 @@ import java.util.regex.Pattern;
 /** Handles the requests below {@code /v2/NAME/blobs/}. Blocking; thread-safe. */
 record BlobRequests(StagingArea staging) {
     /** The specification's form, and that of HTTP, which some clients send. */
-    private static final Pattern CONTENT_RANGE = Pattern.compile("(?:bytes[ =])?(\\d{1,18})-(\\d{1,18})(?:/(?:\\d+|\\*))?");
+    private static final Pattern CONTENT_RANGE =
+            Pattern.compile("(?:bytes[ =])?(\\d{1,18})-(\\d{1,18})(?:/(?:\\d+|\\*))?");
 
     void pull(RegistryCall call) throws IOException {
         VisibleContent.Blob blob = call.content().blob(call.reference()).orElseThrow(() -> unknown(call));
@@ -36,7 +37,8 @@ record BlobRequests(StagingArea staging) {
     }
 
     private static RegistryException unknown(RegistryCall call) {
-        return new RegistryException(Status.NOT_FOUND, Code.BLOB_UNKNOWN, call.name() + " has no blob " + call.reference());
+        return new RegistryException(
+                Status.NOT_FOUND, Code.BLOB_UNKNOWN, call.name() + " has no blob " + call.reference());
     }
 
     /** Mounts a blob, takes a whole one, or starts an upload. A mount ignores its source, because all visible blobs are shared. */
@@ -103,7 +105,8 @@ record BlobRequests(StagingArea staging) {
     }
 
     private static OptionalLong offset(RegistryCall call) {
-        String header = call.exchange().header("Content-Range").map(String::strip).orElse(null);
+        String header =
+                call.exchange().header("Content-Range").map(String::strip).orElse(null);
         OptionalLong length = call.body().length();
         if (header == null || length.equals(OptionalLong.of(0))) {
             return OptionalLong.empty();

@@ -107,7 +107,9 @@ final class Delivery {
                 progress.members().stream()
                         .filter(member -> !member.state().equals("READY"))
                         .map(member -> member.name() + " ("
-                                + (member.detail().isEmpty() ? member.state().toLowerCase(Locale.ROOT) : member.detail())
+                                + (member.detail().isEmpty()
+                                        ? member.state().toLowerCase(Locale.ROOT)
+                                        : member.detail())
                                 + ")")
                         .toList(),
                 NAMES_MAX);

@@ -15,7 +15,9 @@ import java.util.List;
 record ImageRequests(ImageCommands commands, Delivery delivery) {
     void pull(RegistryCall call) throws IOException {
         List<PushedImage> named = call.content().images().stream()
-                .filter(image -> call.isByDigest() ? contains(image, call.reference()) : image.tag().equals(call.reference()))
+                .filter(image -> call.isByDigest()
+                        ? contains(image, call.reference())
+                        : image.tag().equals(call.reference()))
                 .limit(call.isByDigest() ? Long.MAX_VALUE : 1)
                 .filter(image -> !needsPush(call, image))
                 .toList();
@@ -35,7 +37,8 @@ record ImageRequests(ImageCommands commands, Delivery delivery) {
     }
 
     private boolean contains(PushedImage image, String digest) {
-        return image.digest().equals(digest) || commands.copyOf(image).blob(digest).isPresent();
+        return image.digest().equals(digest)
+                || commands.copyOf(image).blob(digest).isPresent();
     }
 
     /** Clients skip the push of a manifest that HEAD finds. They would then report success although members lack the image. */
@@ -47,7 +50,8 @@ record ImageRequests(ImageCommands commands, Delivery delivery) {
 
     void tags(RegistryCall call) throws IOException {
         if (!serve(call, RegistryPath.TAGS, call.content().images())) {
-            throw new RegistryException(Status.NOT_FOUND, Code.NAME_UNKNOWN, "nothing has been pushed to " + call.name());
+            throw new RegistryException(
+                    Status.NOT_FOUND, Code.NAME_UNKNOWN, "nothing has been pushed to " + call.name());
         }
     }
 
@@ -72,7 +76,8 @@ record ImageRequests(ImageCommands commands, Delivery delivery) {
             throw new RegistryException(
                     Status.FORBIDDEN,
                     Code.DENIED,
-                    "the image was also pushed to members outside the grant, which is limited to " + content.selector());
+                    "the image was also pushed to members outside the grant, which is limited to "
+                            + content.selector());
         }
         delivery.remove(content.repository(), call.reference(), content.selector());
         call.exchange().respond(Status.ACCEPTED, 0);

@@ -33,7 +33,7 @@ final class PekkoBody implements RequestBody {
         this.entity = entity;
         this.materializer = materializer;
         this.stallTimeout = stallTimeout;
-this.isComplete = entity.isKnownEmpty();
+        this.isComplete = entity.isKnownEmpty();
     }
 
     @Override
@@ -58,7 +58,7 @@ this.isComplete = entity.isKnownEmpty();
             Optional<ByteString> part =
                     parts().pull().toCompletableFuture().get(stallTimeout.toMillis(), TimeUnit.MILLISECONDS);
             hasFailed = false;
-isComplete = part.isEmpty();
+            isComplete = part.isEmpty();
             return part.map(ByteString::toArray);
         } catch (TimeoutException e) {
             throw new RegistryException(

@@ -1,6 +1,5 @@
 package dev.banyan.server.registry;
 
-import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import dev.banyan.server.http.Exchange;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -18,6 +17,7 @@ import java.util.concurrent.TimeoutException;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ContentType;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpCharsets;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
@@ -74,7 +74,8 @@ final class PekkoExchange implements Exchange {
     @Override
     public URI uri() {
         // Pekko accepts characters in a query that a URI does not.
-        return URI.create(request.getUri().getPathString() + "?" + request.getUri().query().render(HttpCharsets.UTF_8));
+        return URI.create(request.getUri().getPathString() + "?"
+                + request.getUri().query().render(HttpCharsets.UTF_8));
     }
 
     @Override

@@ -67,8 +67,10 @@ public final class PushRegistry implements AutoCloseable {
         ImageRequests images = new ImageRequests(commands, delivery);
         ManifestPush push = new ManifestPush(staging, delivery, budget);
         return List.of(
-                RemoteRoute.of(HttpMethods.GET, "/v2/", Rule.can(Verb.READ), PushRegistry::ping).withAnyParameters(),
-                RemoteRoute.of(HttpMethods.GET, "/v2", Rule.can(Verb.READ), PushRegistry::ping).withAnyParameters(),
+                RemoteRoute.of(HttpMethods.GET, "/v2/", Rule.can(Verb.READ), PushRegistry::ping)
+                        .withAnyParameters(),
+                RemoteRoute.of(HttpMethods.GET, "/v2", Rule.can(Verb.READ), PushRegistry::ping)
+                        .withAnyParameters(),
                 route(HttpMethods.POST, "blobs/uploads/", Verb.PUSH, blobs::start),
                 route(HttpMethods.POST, "blobs/uploads", Verb.PUSH, blobs::start),
                 route(HttpMethods.GET, "blobs/uploads/{reference}", Verb.PUSH, blobs::status),
@@ -76,10 +78,13 @@ public final class PushRegistry implements AutoCloseable {
                 route(HttpMethods.PUT, "blobs/uploads/{reference}", Verb.PUSH, blobs::complete),
                 route(HttpMethods.DELETE, "blobs/uploads/{reference}", Verb.PUSH, blobs::cancel),
                 route(HttpMethods.GET, "blobs/{reference}", Verb.READ, blobs::pull),
-                route(HttpMethods.DELETE, "blobs/{reference}", Verb.REMOVE, blobs::delete).audited("remove"),
+                route(HttpMethods.DELETE, "blobs/{reference}", Verb.REMOVE, blobs::delete)
+                        .audited("remove"),
                 route(HttpMethods.GET, "manifests/{reference}", Verb.READ, images::pull),
-                route(HttpMethods.PUT, "manifests/{reference}", Verb.PUSH, push::handle).audited("push"),
-                route(HttpMethods.DELETE, "manifests/{reference}", Verb.REMOVE, images::delete).audited("remove"),
+                route(HttpMethods.PUT, "manifests/{reference}", Verb.PUSH, push::handle)
+                        .audited("push"),
+                route(HttpMethods.DELETE, "manifests/{reference}", Verb.REMOVE, images::delete)
+                        .audited("remove"),
                 route(HttpMethods.GET, "tags/{reference}", Verb.READ, images::tags),
                 route(HttpMethods.GET, "referrers/{reference}", Verb.READ, images::referrers));
     }

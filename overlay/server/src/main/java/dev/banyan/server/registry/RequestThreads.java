@@ -51,7 +51,8 @@ final class RequestThreads implements AutoCloseable {
 
     /** Runs a task, which must not fail, at an interval until {@link #close}. */
     void repeat(Duration interval, Runnable task) {
-        var unused = timer.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
+        var unused =
+                timer.scheduleWithFixedDelay(task, interval.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Interrupts the requests in progress. */

@@ -37,9 +37,6 @@ final class StagingArea {
     /** The waiting blobs of one grant. */
     static final int BLOBS_MAX = 2048;
 
-    /** At the limit, a new upload replaces one that has been idle this long, so that cancelled jobs do not block later ones. */
-    static final Duration REPLACEABLE_AFTER = Duration.ofMinutes(3);
-
     private static final Logger LOG = LoggerFactory.getLogger(StagingArea.class);
 
     record Owner(String grant, String repository) {}
@@ -89,7 +86,7 @@ final class StagingArea {
         if (own.size() >= UPLOADS_MAX) {
             cancel(own.stream()
                     .max(Comparator.comparingLong(BlobUpload::idleNanos))
-                    .filter(upload -> upload.idleNanos() >= REPLACEABLE_AFTER.toNanos())
+                    .filter(upload -> upload.idleNanos() >= UploadLimits.REPLACEABLE_AFTER.toNanos())
                     .orElseThrow(() -> tooMany(owner, UPLOADS_MAX + " unfinished uploads")));
         }
         BlobUpload upload = new BlobUpload(owner, Files.createFile(newPath()), nanoClock);

@@ -24,5 +24,5 @@ public record UploadLimits(long bytesMax) {
     public static final int TOTAL_MAX = 64;
 
     /** At the limit of a grant, a new upload replaces one that has been idle this long, so that cancelled jobs do not block later ones. */
-    static final Duration REPLACEABLE_AFTER = Duration.ofMinutes(3);
+    public static final Duration REPLACEABLE_AFTER = Duration.ofMinutes(3);
 }

@@ -6,12 +6,11 @@ import static dev.banyan.server.registry.RegistryClient.index;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.banyan.overlay.release.store.StoredImages;
-import java.nio.charset.StandardCharsets;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.banyan.overlay.FreePorts;
 import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.overlay.release.store.StoredImages;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.image.TestArchive;
 import dev.banyan.server.mirror.oci.ManifestTypes;
@@ -19,6 +18,7 @@ import dev.banyan.server.registry.RegistryClient.Reply;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -55,7 +55,7 @@ class PushRegistryTest {
     static void start() throws IOException {
         Files.writeString(
                 Files.createDirectories(root.resolve("issuer")).resolve("node.conf"),
-                "banyan { link.port = %d, control.port = %d, remote.port = %d, remote.upload-limit = %d }".replace(", remote.upload-limit = %d", "")
+                "banyan { link.port = %d, control.port = %d, remote.port = %d, remote.upload-limit = %d }"
                         .formatted(FreePorts.next(), FreePorts.next(), FreePorts.next(), UPLOAD_LIMIT));
         nodes = new TokenCluster(root).init("--deploy-from", "issuer");
         nodes.join(nodes.token("--name", "web"), "web").succeeds();
@@ -85,15 +85,16 @@ class PushRegistryTest {
     }
 
     private static RegistryClient grant(String name, String names, String selector, String verbs) {
-        return RegistryClient.ofToken(
-                nodes.at("issuer", "access", "create", name, "--names", names, "--where", selector, "--can", verbs, "-q")
-                        .succeeds()
-                        .out()
-                        .strip());
+        return RegistryClient.ofToken(nodes.at(
+                        "issuer", "access", "create", name, "--names", names, "--where", selector, "--can", verbs, "-q")
+                .succeeds()
+                .out()
+                .strip());
     }
 
     private static JsonNode run(String... command) throws IOException {
-        return new ObjectMapper().readTree(nodes.at("issuer", command).succeeds().out());
+        return new ObjectMapper()
+                .readTree(nodes.at("issuer", command).succeeds().out());
     }
 
     private static byte[] random(long seed, int length) {
@@ -164,7 +165,9 @@ class PushRegistryTest {
 
         byte[] streamed = random(2, 300_000);
         Reply patched = ci.send(
-                "PATCH", ci.startUpload("shop"), BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(streamed)));
+                "PATCH",
+                ci.startUpload("shop"),
+                BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(streamed)));
         assertThat(patched.is(202).header("Range")).isEqualTo("0-299999");
         String escaped = Sha256.of(streamed).replace(":", "%3A");
         assertCreated(ci.send("PUT", patched.location() + "?digest=" + escaped), streamed);
@@ -208,7 +211,8 @@ class PushRegistryTest {
 
         String announced = ci.startUpload("shop");
         byte[] large = new byte[UPLOAD_LIMIT + 1];
-        assertThat(ci.send("PATCH", announced, large).fails(413, "SIZE_INVALID")).contains("banyan.remote.upload-limit");
+        assertThat(ci.send("PATCH", announced, large).fails(413, "SIZE_INVALID"))
+                .contains("banyan.remote.upload-limit");
         String streamed = ci.startUpload("shop");
         ci.send("PATCH", streamed, BodyPublishers.ofInputStream(() -> new ByteArrayInputStream(large)))
                 .fails(413, "SIZE_INVALID");
@@ -372,7 +376,8 @@ class PushRegistryTest {
             assertThat(client.get(list).json().path("name").asText()).isEqualTo("shop/tags");
             assertThat(client.tags(list)).containsExactly("a", "B", "c");
             assertThat(client.tags(list + "?n=2")).containsExactly("a", "B");
-            assertThat(client.get(list + "?n=2").header("Link")).isEqualTo("</v2/" + list + "?n=2&last=B>; rel=\"next\"");
+            assertThat(client.get(list + "?n=2").header("Link"))
+                    .isEqualTo("</v2/" + list + "?n=2&last=B>; rel=\"next\"");
             assertThat(client.tags(list + "?n=2&last=B")).containsExactly("c");
             assertThat(client.tags(list + "?last=a")).containsExactly("B", "c");
             assertThat(client.tags(list + "?n=0")).isEmpty();
@@ -393,7 +398,8 @@ class PushRegistryTest {
     void referrersAreDescribedAndFilteredHereAndOnTheMember() {
         String name = "shop/referrers";
         byte[] image = ci.image(name, "subject");
-        byte[] sbom = ci.artifact(name, image, EMPTY, ",'artifactType':'application/spdx+json','annotations':{'a':'b'}");
+        byte[] sbom =
+                ci.artifact(name, image, EMPTY, ",'artifactType':'application/spdx+json','annotations':{'a':'b'}");
         byte[] signature = ci.artifact(name, image, "application/signature", "");
         byte[] bundle = index(",'subject':" + descriptor(ManifestTypes.OCI_MANIFEST, image));
 
@@ -418,7 +424,8 @@ class PushRegistryTest {
                             descriptor(ManifestTypes.OCI_MANIFEST, signature)
                                     .replace("}", ",'artifactType':'application/signature'}"),
                             descriptor(ManifestTypes.OCI_INDEX, bundle));
-            for (String filter : List.of("?artifactType=application%2Fspdx%2Bjson", "?artifactType=application/spdx+json")) {
+            for (String filter :
+                    List.of("?artifactType=application%2Fspdx%2Bjson", "?artifactType=application/spdx+json")) {
                 assertThat(client.referrers(name, image, filter)).containsExactly(Sha256.of(sbom));
                 assertThat(client.get(path + filter).header("OCI-Filters-Applied"))
                         .isEqualTo("artifactType");
@@ -471,8 +478,10 @@ class PushRegistryTest {
 
         ci.put(name, "3", ci.image(name, "third")).is(201);
         for (RegistryClient client : List.of(ci, web)) {
-            await().untilAsserted(() -> assertThat(client.tags(name + "/tags/list")).containsExactly("2", "3"));
-            await().untilAsserted(() -> assertThat(client.referrers(name, first, "")).isEmpty());
+            await().untilAsserted(
+                            () -> assertThat(client.tags(name + "/tags/list")).containsExactly("2", "3"));
+            await().untilAsserted(
+                            () -> assertThat(client.referrers(name, first, "")).isEmpty());
         }
     }
 

@@ -162,7 +162,8 @@ public record RegistryClient(HttpClient http, URI base, String password) {
 
     public Reply put(String repository, String reference, byte[] manifest) {
         try {
-            String type = new ObjectMapper().readTree(manifest).path("mediaType").asText(ManifestTypes.OCI_MANIFEST);
+            String type =
+                    new ObjectMapper().readTree(manifest).path("mediaType").asText(ManifestTypes.OCI_MANIFEST);
             return send("PUT", repository + "/manifests/" + reference, manifest, "Content-Type", type);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -174,7 +175,13 @@ public record RegistryClient(HttpClient http, URI base, String password) {
     }
 
     List<String> tags(String path) {
-        return get(path).is(200).json().path("tags").valueStream().map(JsonNode::asText).toList();
+        return get(path)
+                .is(200)
+                .json()
+                .path("tags")
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
     }
 
     /** The digests of the referrers on the first page. */

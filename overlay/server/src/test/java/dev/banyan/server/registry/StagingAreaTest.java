@@ -3,7 +3,6 @@ package dev.banyan.server.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.util.Arrays;
 import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.overlay.storage.DiskBudget;
 import dev.banyan.overlay.storage.NoSpaceException;
@@ -12,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -155,7 +155,7 @@ class StagingAreaTest {
         assertRefused(429, () -> staging.start(CI));
         assertThat(staging.start(new StagingArea.Owner("other", "shop")).file()).exists();
 
-        pass(StagingArea.REPLACEABLE_AFTER);
+        pass(UploadLimits.REPLACEABLE_AFTER);
         assertThat(staging.start(CI).file()).exists();
     }
 

@@ -65,8 +65,8 @@ final class AdminHttp {
         this.system = system;
         this.settings =
                 (ServerSettings) HttpSettings.of(admin, system.settings().config())
-// The routes of the remote port must know HEAD, so that they do not read a blob for it.
-.withTransparentHeadRequests(tls.isEmpty());
+                        // The routes of the remote port must know HEAD, so that they do not read a blob for it.
+                        .withTransparentHeadRequests(tls.isEmpty());
         this.routes = routes;
         this.log = new ConnectionLog(system.classicSystem());
         this.terminators = new MasterServerTerminator(log);
