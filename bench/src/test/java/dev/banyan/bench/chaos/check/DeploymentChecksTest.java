@@ -3,6 +3,7 @@ package dev.banyan.bench.chaos.check;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.banyan.bench.chaos.history.FaultKind;
+import dev.banyan.bench.chaos.history.Incident.Cause;
 import dev.banyan.bench.chaos.history.Observation;
 import dev.banyan.bench.chaos.history.Operation;
 import dev.banyan.bench.chaos.history.Result;
@@ -74,6 +75,20 @@ class DeploymentChecksTest extends ConstructedHistory {
         deploy(3, TOGETHER, false);
 
         assertThat(violated()).containsExactly(Promise.D3);
+    }
+
+    @Test
+    void aRolloutMustNotStayPausedAfterItsDriverWasKilled() {
+        deploy(1, TOGETHER, false);
+        add(
+                "a",
+                new Operation.Deployed(
+                        "shop", 2, "all", NODES, TOGETHER, false, Result.failure("no response"), List.of()));
+        stop("a", Cause.SIGKILL);
+        heal();
+        add("b", new Observation.Rollout("shop", "generation", "PAUSED", Map.of(), false));
+
+        assertThat(violated()).contains(Promise.D3);
     }
 
     @Test

@@ -73,12 +73,13 @@ class DeployProcessTest {
     @Test
     @Tag("extended")
     void theFleetReturnsToTheStableVersionAfterTheJobAndThenTheDriverDieWhileTheCanaryFails() throws Exception {
-        try (ProcessFleet fleet = stableFleet()) {
+        try (ProcessFleet fleet = stableFleet("n1, n2")) {
             NodeProcess driver = fleet.node("n2");
-            try (CommandProcess job = deploy(driver, "2", "--canary 1 --interval 10m --health-timeout 5s")) {
+            CommandProcess job = deploy(driver, "2", "--canary 1 --interval 10m --health-timeout 5s");
+            try (job) {
                 await().until(() -> hookRuns(fleet.node("n3")).contains("2"));
-                assertThat(job.err()).doesNotContain("failed");
             }
+            assertThat(job.exitCode()).isNotZero();
             driver.kill();
 
             Files.createFile(directory.resolve("broken-2"));
@@ -94,20 +95,17 @@ class DeployProcessTest {
     @Test
     @Tag("extended")
     void aRestartedDriverResumesItsRollout() throws Exception {
-        try (ProcessFleet fleet = stableFleet()) {
+        try (ProcessFleet fleet = stableFleet("n2")) {
             NodeProcess driver = fleet.node("n2");
             Path gate = Files.createFile(directory.resolve("broken-2"));
             try (CommandProcess job = deploy(driver, "2", "--canary 1 --health-timeout 5m --detach")) {
                 assertThat(job.exitCode()).as(job.err()).isZero();
             }
             await().until(() -> hookRuns(fleet.node("n3")).contains("2"));
-            // The other deployer is demoted, so that only the driver can continue.
-            fleet.node("n1").kill();
             driver.kill();
             Files.delete(gate);
 
-            fleet.node("n1").configure("deploy.from = [n2]");
-            fleet.startDead();
+            driver.start();
 
             awaitState(fleet.node("n3"), "SUCCEEDED");
             assertThat(hookRuns(fleet.node("n3"))).containsExactly("1", "2");
@@ -119,7 +117,7 @@ class DeployProcessTest {
     @Test
     @Tag("extended")
     void theCommandOfAFrozenDriverReportsTheResultOfItsSuccessor() throws Exception {
-        try (ProcessFleet fleet = stableFleet()) {
+        try (ProcessFleet fleet = stableFleet("n1, n2")) {
             NodeProcess driver = fleet.node("n2");
             Path gate = Files.createFile(directory.resolve("broken-2"));
             try (CommandProcess job = deploy(driver, "2", "--canary 1 --health-timeout 5m")) {
@@ -138,13 +136,13 @@ class DeployProcessTest {
         }
     }
 
-    /** Two deployers, and two servers on version 1. The health check of a version fails while the file {@code broken-VERSION} exists. */
-    private ProcessFleet stableFleet() throws Exception {
+    /** Four nodes, of which n3 and n4 run version 1. The health check of a version fails while the file {@code broken-VERSION} exists. */
+    private ProcessFleet stableFleet(String deployers) throws Exception {
         String settings = """
-                link.threads = 1, security.insecure = on, deploy.from = [n1, n2], labels.node = ${banyan.name}
+                link.threads = 1, security.insecure = on, deploy.from = [%s], labels.node = ${banyan.name}
                 receive.hook = ["/bin/sh", "-c", "cat $BANYAN_PATH/version >>$BANYAN_PATH.log"]
                 receive.health-check = ["/bin/sh", "-c", "[ ! -e %s/broken-$(cat $BANYAN_PATH/version) ]"]
-                """.formatted(directory);
+                """.formatted(deployers, directory);
         ProcessFleet fleet = ProcessFleet.withEdges(directory, 4, settings).startAll();
         try (CommandProcess job = deploy(fleet.node("n2"), "1", "--batch 2")) {
             assertThat(job.exitCode()).as(job.err()).isZero();
