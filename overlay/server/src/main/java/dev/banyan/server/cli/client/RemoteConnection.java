@@ -6,6 +6,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.upload.UploadException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
@@ -28,8 +29,8 @@ final class RemoteConnection extends AdminConnection {
     /** Request timeout, too many requests, and the failures of a restarting node or of a gateway in front of it. */
     private static final Set<Integer> TRANSIENT = Set.of(408, 429, 502, 503, 504);
 
-    /** The code of such a failure in a response whose status has already been sent. */
-    private static final String UNAVAILABLE = "unavailable";
+    /** The codes of such failures, for a response whose status has already been sent. */
+    private static final Set<String> TRANSIENT_CODES = Set.of("unavailable", UploadException.Reason.TOO_MANY.code());
 
     /** @param code identifies the cause; null for most errors */
     record Failure(@Nullable String error, @Nullable String code) {
@@ -135,7 +136,8 @@ final class RemoteConnection extends AdminConnection {
             if (BUSY.equals(failure.code())) {
                 retries.responded();
                 retries.awaitTurn(String.valueOf(failure.error()));
-            } else if (!TRANSIENT.contains(response.status()) && !UNAVAILABLE.equals(failure.code())) {
+            } else if (!TRANSIENT.contains(response.status())
+                    && !TRANSIENT_CODES.contains(String.valueOf(failure.code()))) {
                 retries.responded();
                 return response;
             } else if (!retries.awaitRecovery(address() + " is unavailable ("

@@ -6,6 +6,7 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +27,13 @@ public record StoredLogin(Path file) {
         return new StoredLogin(directory.resolve("banyan").resolve("login.json"));
     }
 
-    public boolean exists() {
-        return Files.exists(file);
+    /** Whether a token is stored. Never fails, because every local command asks. */
+    public static boolean existsIn(Map<String, String> environment) {
+        try {
+            return Files.exists(in(environment).file);
+        } catch (InvalidPathException e) {
+            return false;
+        }
     }
 
     /** Returns the token. Errors do not quote the file. */
@@ -74,7 +80,7 @@ public record StoredLogin(Path file) {
     /** Returns whether there was a token. */
     public boolean delete() {
         try {
-            return exists() && AtomicFile.at(file).delete();
+            return Files.exists(file) && AtomicFile.at(file).delete();
         } catch (IOException e) {
             throw new CommandFailedException("cannot delete " + file + " (" + e + ")", e);
         }

@@ -32,8 +32,8 @@ final class Uploader {
     /** Hides the round-trip time. The JDK keeps five idle connections to a server. */
     private static final int REQUESTS_IN_FLIGHT = 4;
 
-    /** A node forgets its uploads when it restarts. */
-    private static final int ATTEMPTS_MAX = 4;
+    /** A node forgets an upload when it restarts, and when another job has used the same one. */
+    private static final int ATTEMPTS_MAX = 10;
 
     private static final class UploadLostException extends RuntimeException {
         private static final long serialVersionUID = 1;
@@ -82,7 +82,9 @@ final class Uploader {
                     return connection.readDeferred(
                             unlessLost(connection.post(path + query, request.apply(id), requestKey)), type);
                 } catch (UploadLostException e) {
-                    connection.console().note("banyan: the node no longer has the upload of " + label);
+                    connection
+                            .console()
+                            .note("banyan: the node no longer has the upload of " + label + "; repeating it");
                 }
             }
             throw new CommandFailedException("the node at " + connection.address() + " has lost the upload "

@@ -22,15 +22,15 @@ import java.util.Optional;
 public record NodeChoice(Path config, Map<String, String> environment) {
     private static final String VARIABLE = "the token in " + AccessToken.VARIABLE;
 
-    /** Whether a node has been set up here. Packages and checkouts come with configuration files, so these alone prove nothing. */
+    /** Whether a node that this user can control has been set up here. Packages and checkouts come with configuration files, so these alone prove nothing. */
     public boolean hasLocalNode() {
-        if (Files.notExists(config)) {
+        if (!Files.isReadable(config)) {
             return false;
         }
         try {
             Path state = Path.of(NodeConfig.glance(config).getString("banyan.state-directory"));
             String[] files = state.toFile().list();
-            return files == null ? !Files.notExists(state) : files.length > 0;
+            return files != null && files.length > 0;
         } catch (ConfigException e) {
             return true;
         }
@@ -39,8 +39,7 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     /** Returns the remote node; empty for the local one. */
     Optional<RemoteNode> remote(Console console) {
         String text = environment.get(AccessToken.VARIABLE);
-        StoredLogin login = StoredLogin.in(environment);
-        if (text == null && !login.exists()) {
+        if (text == null && !StoredLogin.existsIn(environment)) {
             return Optional.empty();
         }
         boolean isGiven = text != null && !text.isBlank();
@@ -60,9 +59,9 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     /** Returns the node of the variable or else of the stored login, whether or not there is a local node. */
     public RemoteNode configured(Console console) {
         String text = environment.get(AccessToken.VARIABLE);
-        StoredLogin login = StoredLogin.in(environment);
-        if (text == null && login.exists()) {
-            return new RemoteNode(login.read(), "the token that 'banyan login' has stored", console);
+        if (text == null && StoredLogin.existsIn(environment)) {
+            return new RemoteNode(
+                    StoredLogin.in(environment).read(), "the token that 'banyan login' has stored", console);
         }
         if (text == null) {
             throw new CommandFailedException(
@@ -79,11 +78,11 @@ public record NodeChoice(Path config, Map<String, String> environment) {
     /** Explains why a command that needs a local node cannot run for a user who has only a token. */
     void requireNoRemoteUser(String command) {
         String text = environment.get(AccessToken.VARIABLE);
-        boolean hasToken = (text != null && AccessToken.resembles(text))
-                || StoredLogin.in(environment).exists();
+        boolean hasToken = (text != null && AccessToken.resembles(text)) || StoredLogin.existsIn(environment);
         if (hasToken && !hasLocalNode()) {
             throw new CommandFailedException(
-                    "'" + command + "' does not work with an access token; run it on the machine of a node. The remote"
+                    "'" + command
+                            + "' does not work with an access token; run it on a node's machine, as its user. The remote"
                             + " commands are deploy, deployments, rollback, send, transfers, releases, image, members and console",
                     ExitCode.USAGE);
         }

@@ -53,7 +53,8 @@ public final class NodeOptions {
     /** Whether {@code --node} has prevailed over a token, as it must in suggested commands too. */
     private boolean overridesToken;
 
-    private boolean isRemote;
+    /** Kept so that a command has one connection and one session. */
+    private @Nullable AdminClient chosen;
 
     @Spec(Spec.Target.MIXEE)
     private @Nullable CommandSpec spec;
@@ -175,18 +176,19 @@ public final class NodeOptions {
 
     /** As {@link #client}, for a command that also works through a remote port. {@link NodeChoice} has the rules. */
     public AdminClient localOrRemoteClient(Console console) {
-        if (isExplicit()) {
-            overridesToken = console.environment().containsKey(AccessToken.VARIABLE);
-            return localClient();
+        if (chosen == null) {
+            boolean isExplicit = isExplicit();
+            overridesToken = isExplicit && console.environment().containsKey(AccessToken.VARIABLE);
+            Optional<RemoteNode> remote =
+                    isExplicit ? Optional.empty() : new NodeChoice(config, console.environment()).remote(console);
+            chosen = remote.isPresent() ? remote.get().client() : localClient();
         }
-        Optional<RemoteNode> remote = new NodeChoice(config, console.environment()).remote(console);
-        isRemote = remote.isPresent();
-        return isRemote ? remote.get().client() : localClient();
+        return chosen;
     }
 
     /** Whether {@link #localOrRemoteClient} has chosen a remote node, so that only some commands can be suggested. */
     public boolean isRemote() {
-        return isRemote;
+        return chosen != null && chosen.isRemote();
     }
 
     /** Returns a client for the local node. Throws a {@link com.typesafe.config.ConfigException} if the configuration cannot be read. */

@@ -1,26 +1,47 @@
 package dev.banyan.server.cli.client;
 
+import static dev.banyan.overlay.release.manifest.ManifestEntry.Kind.DIRECTORY;
+import static dev.banyan.overlay.release.manifest.ManifestEntry.Kind.FILE;
+import static dev.banyan.overlay.release.manifest.ManifestEntry.Kind.HARD_LINK;
+import static dev.banyan.overlay.release.manifest.ManifestEntry.Kind.SYMBOLIC_LINK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.FreePorts;
+import dev.banyan.overlay.SendOptions;
+import dev.banyan.overlay.bulk.disk.FileOpener;
+import dev.banyan.overlay.bulk.disk.SourceFile;
 import dev.banyan.overlay.proxy.MockProxy;
+import dev.banyan.overlay.release.manifest.ManifestEntry;
+import dev.banyan.overlay.release.manifest.ManifestWriter;
 import dev.banyan.server.Main;
 import dev.banyan.server.access.AccessToken;
+import dev.banyan.server.admin.json.SendReport;
+import dev.banyan.server.admin.json.UploadState;
+import dev.banyan.server.admin.request.DeployUploadRequest;
+import dev.banyan.server.admin.request.SendUploadRequest;
+import dev.banyan.server.admin.request.UploadRequest;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.RecordedConsole;
 import dev.banyan.server.cli.identity.TokenCluster;
 import dev.banyan.server.cli.identity.TokenCluster.Run;
 import dev.banyan.server.cli.login.LoginCommand;
 import dev.banyan.server.image.TestArchive;
+import dev.banyan.server.upload.UploadDescription.Purpose;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -267,6 +288,90 @@ class RemoteCommandsTest {
 
         assertThat(json(remote("image", "list", "--json")).findValuesAsText("tag"))
                 .containsExactly("2", "1");
+    }
+
+    private RemoteConnection connection() {
+        return new RemoteConnection(
+                AccessToken.parse(token), "the token", console(Map.of()).console());
+    }
+
+    private static ManifestEntry entry(ManifestEntry.Kind kind, String path, String target) {
+        return new ManifestEntry(kind, path, 0755, Instant.EPOCH, kind == FILE ? 1 : 0, target, "", "");
+    }
+
+    /** Deploys a manifest that no scan would produce. Each of its files has one byte. */
+    private void deployManifest(boolean singleFile, ManifestEntry... entries) throws IOException {
+        Path stream = Files.createTempFile(home, "stream", "");
+        long manifestBytes;
+        try (FileChannel file = FileChannel.open(stream, StandardOpenOption.WRITE)) {
+            ManifestWriter manifest = new ManifestWriter(file);
+            manifest.add(entry(DIRECTORY, "", ""));
+            for (ManifestEntry entry : entries) {
+                manifest.add(entry);
+            }
+            manifest.finish();
+            manifestBytes = manifest.bytes();
+            file.write(
+                    ByteBuffer.allocate((int) Stream.of(entries)
+                            .mapToLong(ManifestEntry::sizeBytes)
+                            .sum()),
+                    manifestBytes);
+        }
+        new Uploader(connection(), Purpose.DEPLOY, "", "shop-bad")
+                .execute(
+                        () -> new UploadSource(
+                                SourceFile.open(stream, FileOpener.SYSTEM), manifestBytes, singleFile, List.of()),
+                        content -> List.of("shop-bad"),
+                        "/v1/deploy",
+                        id -> DeployUploadRequest.of(id, "shop-bad", DeployOptions.defaults(), false),
+                        JsonNode.class);
+    }
+
+    @Test
+    void noNameOrLinkLeadsOutOfAnUpload() throws IOException {
+        Path outside = Files.createDirectory(home.resolve("outside"));
+        Path other = Files.writeString(outside.resolve("other"), "other");
+        ManifestEntry link = entry(SYMBOLIC_LINK, "a", outside.toString());
+
+        assertThatThrownBy(() -> deployManifest(false, entry(FILE, "../x", "")))
+                .hasMessageContaining("not a path inside");
+        assertThatThrownBy(() -> deployManifest(false, link, entry(FILE, "a/x", "")))
+                .hasMessageContaining("has no parent directory");
+        assertThatThrownBy(() -> deployManifest(false, link, entry(HARD_LINK, "b", "a/other"), entry(FILE, "c", "")))
+                .hasMessageContaining("hard link to a path outside");
+        assertThatThrownBy(() -> deployManifest(true, link, entry(FILE, "b", "")))
+                .hasMessageContaining("exactly one regular file");
+
+        assertThat(outside.toFile().list()).containsExactly("other");
+        assertThat(Files.getAttribute(other, "unix:nlink")).isEqualTo(1);
+        assertThat(cluster.directory("deployer").resolve("received")).isDirectoryNotContaining("glob:**/.shop-bad*");
+    }
+
+    @Test
+    void aRepeatedSendStartsOneTransfer() throws IOException {
+        RemoteConnection connection = connection();
+        UploadRequest empty = new UploadRequest(
+                "send",
+                List.of("shop.once"),
+                0L,
+                Optional.empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                "");
+        SendUploadRequest send = SendUploadRequest.of(
+                connection.postDeferred("/v1/uploads", empty, UploadState.class).id(), SendOptions.defaults());
+
+        String first = connection
+                .readDeferred(connection.post("/v1/send", send, "key"), SendReport.class)
+                .id();
+
+        assertThat(connection
+                        .readDeferred(connection.post("/v1/send", send, "key"), SendReport.class)
+                        .id())
+                .isEqualTo(first);
+        assertThat(connection.post("/v1/send", send, "other key").body()).contains("unknown-upload");
     }
 
     @Test
