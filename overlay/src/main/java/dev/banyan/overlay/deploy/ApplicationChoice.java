@@ -3,16 +3,17 @@ package dev.banyan.overlay.deploy;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.core.Application;
+import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Follower;
 import dev.banyan.overlay.deploy.core.ImageCatalog;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.PushedImage;
 import dev.banyan.overlay.deploy.core.Report;
 import dev.banyan.overlay.deploy.core.Survey;
+import dev.banyan.overlay.release.core.VersionId;
 import dev.banyan.overlay.text.NameList;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -130,12 +131,12 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
     }
 
     private Application checked(Application chosen) {
-        if (chosen.equals(Application.NONE)) {
+        if (chosen.equals(Application.NONE) && !ledger.hasApplication()) {
             return chosen;
         }
         refuse(
                 report -> !report.is(Report.Flag.APPLICATIONS),
-                "with hooks or images while targets run an earlier release of Banyan; upgrade %s");
+                "while targets run an earlier release of Banyan, which ignores deployments with hooks or images; upgrade %s");
         // A member with programs of its own decides when it stages the version, because its flags do not list them all.
         boolean restarts = chosen.defines(Follower.Program.HOOK) || chosen.defines(Follower.Program.HEALTH_CHECK);
         boolean migrates = chosen.defines(Follower.Program.BEFORE_ROLLOUT);
@@ -179,10 +180,18 @@ record ApplicationChoice(DeploymentKey key, String selector, Ledger ledger, Surv
         }
     }
 
-    /** An image of a version that is no longer retained may have expired. */
-    static Optional<Application.Image> expired(Application application, ImageCatalog catalog) {
-        return application.images().stream()
-                .filter(image -> catalog.pushesOf(image).isEmpty())
-                .findFirst();
+    /** Checks a rollback to a version, whose images may have expired if it is no longer retained, and returns the warnings. */
+    List<String> rollbackTo(Content target) {
+        for (Application.Image image : target.application().images()) {
+            if (catalog.pushesOf(image).isEmpty()) {
+                throw new OverlayException(
+                        "cannot roll back " + key + " to version " + VersionId.abbreviate(target.version())
+                                + ": its image " + image + " has expired; push it again");
+            }
+        }
+        return running().defines(Follower.Program.HOOK) && !target.application().defines(Follower.Program.HOOK)
+                ? List.of(
+                        "the earlier version has no activate hook, so only members with banyan.receive.hook restart the service")
+                : List.of();
     }
 }

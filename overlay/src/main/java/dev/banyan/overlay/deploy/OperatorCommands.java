@@ -429,19 +429,22 @@ final class OperatorCommands {
                     Generation planned = command.apply(commands);
                     Generation head = commands.ledger().head().orElseThrow();
                     Content target = planned.intent().desired();
-                    ApplicationChoice.expired(
-                                    target.application(), context.images().trusted())
-                            .filter(image -> !planned.id().equals(head.id()))
-                            .ifPresent(image -> {
-                                throw new OverlayException("cannot roll back " + key + " to version "
-                                        + VersionId.abbreviate(target.version()) + ": its image " + image
-                                        + " has expired; push it again");
-                            });
                     boolean isPinned = planned.id().equals(head.id())
                             || head.intent().stable().filter(target::equals).isPresent();
-                    List<String> notes = request.version().isEmpty() && head.reverts()
-                            ? List.of(repetition(commands.ledger(), planned))
-                            : List.of();
+                    List<String> notes = new ArrayList<>();
+                    if (request.version().isEmpty() && head.reverts()) {
+                        notes.add(repetition(commands.ledger(), planned));
+                    }
+                    // Ending a rollout must never be refused.
+                    if (!planned.id().equals(head.id())) {
+                        notes.addAll(new ApplicationChoice(
+                                        key,
+                                        planned.intent().scope(),
+                                        commands.ledger(),
+                                        survey,
+                                        context.images().trusted())
+                                .rollbackTo(target));
+                    }
                     return (isPinned ? CompletableFuture.<Void>completedFuture(null) : requireHolder(key, target))
                             .thenCompose(held -> execute(call, survey, command))
                             .thenApply(generation -> new Started(generation.id(), notes));

@@ -1,5 +1,6 @@
 package dev.banyan.server.access;
 
+import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.overlay.deploy.core.Selectors;
@@ -96,6 +97,13 @@ public record Caller(Grant grant, String subject, String job, long expiresMillis
             throw refusal(
                     "include all members that " + PlainText.of(name) + " targets",
                     grant.permissions().selector());
+        }
+    }
+
+    /** Requires the grant to include the repositories of the images that a deployment names. It could otherwise run them, and keep them from expiring. */
+    public void requireImages(DeployOptions options) {
+        for (String image : options.images().orElse(List.of())) {
+            require(Verb.READ, image.replaceFirst("[:@].*", ""));
         }
     }
 

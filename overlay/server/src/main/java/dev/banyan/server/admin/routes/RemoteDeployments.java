@@ -143,11 +143,11 @@ final class RemoteDeployments extends AllDirectives {
         });
     }
 
-    /** A promotion reads its source. */
+    /** A promotion reads its source, and may name other images. */
     static void requireSource(RemoteRequest request) {
-        request.caller()
-                .requireEnvironment(
-                        RequestReader.read(request.body(), PromoteRequest.class).from());
+        PromoteRequest promotion = RequestReader.read(request.body(), PromoteRequest.class);
+        request.caller().requireEnvironment(promotion.from());
+        request.caller().requireImages(promotion.options());
     }
 
     private Route json(Object report) {

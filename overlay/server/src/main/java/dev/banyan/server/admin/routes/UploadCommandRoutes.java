@@ -39,7 +39,15 @@ final class UploadCommandRoutes {
     List<RemoteRoute> routes() {
         Rule mayDeploy = Rule.named(Verb.DEPLOY, request -> deployment(request).name());
         return List.of(
-                RemoteRoute.of(POST, "/v1/deploy", mayDeploy.inEnvironment(), this::deploy)
+                RemoteRoute.of(
+                                POST,
+                                "/v1/deploy",
+                                mayDeploy
+                                        .inEnvironment()
+                                        .and(request -> request.caller()
+                                                .requireImages(
+                                                        deployment(request).options())),
+                                this::deploy)
                         .withParameters(Rule.ENVIRONMENT)
                         .audited("deploy"),
                 RemoteRoute.of(POST, "/v1/send", Rule.can(Verb.SEND), this::send)

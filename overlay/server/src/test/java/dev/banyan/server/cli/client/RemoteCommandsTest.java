@@ -80,7 +80,11 @@ class RemoteCommandsTest {
         cluster.join(cluster.token(), "deployer").succeeds();
         cluster.join(cluster.token(), "web").succeeds();
         startDeployer();
-        cluster.start("web", "banyan.labels.role=web", "banyan.mirror.port=" + FreePorts.next());
+        cluster.start(
+                "web",
+                "banyan.labels.role=web",
+                "banyan.mirror.port=" + FreePorts.next(),
+                "banyan.deploy.application-hooks=[shop-hooked]");
         token = grant("ci", "shop*", "*");
         awaitWeb();
     }
@@ -157,6 +161,40 @@ class RemoteCommandsTest {
     private static String at(String... addresses) {
         AccessToken parsed = AccessToken.parse(token);
         return new AccessToken(List.of(addresses), parsed.pin(), parsed.grant(), parsed.secret()).text();
+    }
+
+    @Test
+    void theHooksOfTheProjectFileTravelWithAnUpload() throws IOException {
+        Path jar = Files.writeString(home.resolve("shop.jar"), "build");
+        Path project = Files.writeString(
+                home.resolve("project.conf"),
+                "name = shop-hooked\nhooks.activate = [cp, shop.jar, \"" + home.resolve("ran") + "\"]");
+
+        remote("deploy", jar, "--name", "shop-hooked", "--project", project).succeeds();
+
+        assertThat(home.resolve("ran")).hasContent("build");
+    }
+
+    @Test
+    void aDeploymentOrPromotionNamesOnlyImagesWithinTheGrant() throws IOException {
+        Path jar = Files.writeString(home.resolve("shop.jar"), "other build");
+
+        Run deployed = remote("deploy", jar, "--name", "shop-image", "--image", "billing:1");
+        Run promoted = remote(
+                "deployments",
+                "promote",
+                "shop-image",
+                "--from",
+                "a",
+                "--to",
+                "b",
+                "--image",
+                "billing@sha256:" + "0".repeat(64));
+        Run permitted = remote("deploy", jar, "--name", "shop-image", "--image", "shop-absent:1");
+
+        assertThat(List.of(deployed.err(), promoted.err()))
+                .allMatch(error -> error.contains("does not include the name 'billing'"));
+        assertThat(permitted.err()).contains("shop-absent:1 has not been pushed");
     }
 
     @Test

@@ -199,6 +199,13 @@ class ApplicationHooksTest {
         assertThat(removal.err()).contains("version of app-e needs team/e:main");
         assertThat(cluster.run("image", "list", "--json").out()).contains(needed, moved);
         cluster.run("deployments", "app-e", "--verify").succeeds();
+
+        assertThat(cluster.deploy(cluster.build("app-e", "2")).succeeds().err()).contains("keeping the images", needed);
+        cluster.deploy(cluster.build("app-e", "3"), "--image", "team/e:main").succeeds();
+        cluster.run("rollback", "app-e").succeeds();
+        assertThat(logged("app-e"))
+                .map(line -> line.substring(line.lastIndexOf('@') + 1))
+                .containsExactly(needed, needed, moved, needed);
     }
 
     @Test
