@@ -191,6 +191,8 @@ class TaskGuidesTest {
             assertThat(page.run(build, "docker save")).contains("2 ready: web-1, web-2");
             page.run(web1, "docker pull");
             assertThat(web1.run(inspect + "shop:1.2")).isEqualTo(id);
+            page.skip("access create", "the lab has no remote port");
+            page.skip("docker push", "RegistryClientsTest pushes with Docker");
             assertThat(page.run(build, "image status")).contains("role=web", "2 ready: web-1, web-2");
 
             page.run(build, "image remove");

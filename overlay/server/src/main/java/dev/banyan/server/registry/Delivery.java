@@ -1,5 +1,6 @@
 package dev.banyan.server.registry;
 
+import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
@@ -46,7 +47,7 @@ final class Delivery {
     }
 
     /** Stores and records one manifest under its tags. The layout is no longer needed afterwards. */
-    List<PushedImage> record(List<ImageCommands.Source> sources, String selector) throws InterruptedException {
+    List<PushedImage> record(List<ImageCommands.Source> sources, String selector) throws NoSpaceException, InterruptedException {
         List<PushedImage> added = await(
                         commands.push(sources, new ImageCommands.Options(selector, OptionalInt.empty(), false, 0)))
                 .added();
@@ -62,7 +63,7 @@ final class Delivery {
     }
 
     /** Returns when this node and all targets that are online serve the manifest. As in any registry, a later push may have moved its tag meanwhile. */
-    void confirm(List<PushedImage> added) throws InterruptedException {
+    void confirm(List<PushedImage> added) throws NoSpaceException, InterruptedException {
         PushProgress progress = new PushProgress();
         long startNanos = System.nanoTime();
         long pauseMillis = POLL_MIN.toMillis();
@@ -116,17 +117,20 @@ final class Delivery {
     }
 
     /** Removes a tag or a digest within a selector, and returns when the members that respond no longer serve it. */
-    void remove(String repository, String reference, String limit) throws InterruptedException {
+    void remove(String repository, String reference, String limit) throws NoSpaceException, InterruptedException {
         await(commands.remove(repository, reference, limit));
     }
 
-    private static <T> T await(CompletableFuture<T> step) throws InterruptedException {
+    private static <T> T await(CompletableFuture<T> step) throws NoSpaceException, InterruptedException {
         try {
             return step.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw refusal("the node has not finished within " + TIMEOUT.toMinutes() + " minutes; see its log");
         } catch (ExecutionException e) {
             if (e.getCause() instanceof OverlayException refused) {
+                if (refused.getCause() instanceof NoSpaceException full) {
+                    throw full;
+                }
                 throw refusal(String.valueOf(refused.getMessage()));
             }
             throw new IllegalStateException(e.getCause());
