@@ -75,6 +75,8 @@ public final class ImageCommands {
             List<PushedImage> previous,
             List<PushedImage> repeated) {}
 
+    private record Series(String repository, String selector) {}
+
     private final DeployContext context;
     private final ImageSurveys surveys;
     private final SavingsSurvey savings;
@@ -187,7 +189,7 @@ public final class ImageCommands {
                 .toList();
         List<PushedImage> repeated = catalog.repeatedBy(added);
         List<PushedImage> expired =
-                withAuxiliary(catalog.expiredBy(added, context.neededImages().keySet()), added, sources, selector);
+                withAuxiliary(catalog.expiredBy(added, context.neededImages().keySet()), added, sources);
         context.records()
                 .writeImages(
                         context.host().group(),
@@ -197,9 +199,9 @@ public final class ImageCommands {
         return new Result(added, expired, catalog.newestWithTagsOf(added), repeated);
     }
 
-    /** Adds the auxiliary images that go with a change. Blocking. */
+    /** Adds the auxiliary images that go with a change, within its selectors. Blocking. */
     private List<PushedImage> withAuxiliary(
-            List<PushedImage> removed, List<PushedImage> added, List<Source> sources, String limit) {
+            List<PushedImage> removed, List<PushedImage> added, List<Source> sources) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
         remaining.removeAll(catalog().repeatedBy(added));
         remaining.addAll(added);
@@ -216,10 +218,10 @@ public final class ImageCommands {
                         .map(layout -> Files.exists(layout.resolve("blobs").resolve(digest.replace(':', '/')))),
                 image -> added.contains(image) || needed.contains(Application.Image.of(image)));
         Stream<PushedImage> auxiliary = Stream.concat(removed.stream(), added.stream())
-                .map(image -> AuxiliaryImages.ownerOf(image.repository()))
+                .map(image -> new Series(AuxiliaryImages.ownerOf(image.repository()), image.selector()))
                 .distinct()
-                .flatMap(owner -> expiry.after(next.withAuxiliary(owner), gone.withAuxiliary(owner), limit).stream());
-        return Stream.concat(removed.stream(), auxiliary).toList();
+                .flatMap(one -> expiry.after(next.withAuxiliary(one.repository()), gone.withAuxiliary(one.repository()), one.selector()).stream());
+        return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
 
     private Content store(Source image) {
@@ -254,7 +256,7 @@ public final class ImageCommands {
                         replies))
                 .thenCompose(named -> context.thread().call(Duration.ZERO, () -> {
                     requireUnneeded(named);
-                    List<PushedImage> images = withAuxiliary(named, List.of(), List.of(), limit);
+                    List<PushedImage> images = withAuxiliary(named, List.of(), List.of());
                     context.records()
                             .writeImages(
                                     context.host().group(),

@@ -158,6 +158,7 @@ final class PekkoExchange implements Exchange {
     void finish() {
         IOException incomplete = new IOException("the response is incomplete");
         if (response.completeExceptionally(incomplete)) {
+            // After a response, Pekko itself ends the body when it closes the connection.
             body.close();
         }
         if (parts != null && remainingBytes == 0) {
