@@ -200,8 +200,7 @@ public final class ImageCommands {
     }
 
     /** Adds the auxiliary images that go with a change, within its selectors. Blocking. */
-    private List<PushedImage> withAuxiliary(
-            List<PushedImage> removed, List<PushedImage> added, List<Source> sources) {
+    private List<PushedImage> withAuxiliary(List<PushedImage> removed, List<PushedImage> added, List<Source> sources) {
         List<PushedImage> remaining = new ArrayList<>(catalog().all());
         remaining.removeAll(catalog().repeatedBy(added));
         remaining.addAll(added);
@@ -220,7 +219,12 @@ public final class ImageCommands {
         Stream<PushedImage> auxiliary = Stream.concat(removed.stream(), added.stream())
                 .map(image -> new Series(AuxiliaryImages.ownerOf(image.repository()), image.selector()))
                 .distinct()
-                .flatMap(one -> expiry.after(next.withAuxiliary(one.repository()), gone.withAuxiliary(one.repository()), one.selector()).stream());
+                .flatMap(one -> expiry
+                        .after(
+                                next.withAuxiliary(one.repository()),
+                                gone.withAuxiliary(one.repository()),
+                                one.selector())
+                        .stream());
         return Stream.concat(removed.stream(), auxiliary).distinct().toList();
     }
 

@@ -1,10 +1,10 @@
 package dev.banyan.server.registry;
 
-import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.deploy.ImageCommands;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.overlay.deploy.core.PushedImage;
+import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.overlay.text.NameList;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.image.PushProgress;
@@ -47,7 +47,8 @@ final class Delivery {
     }
 
     /** Stores and records one manifest under its tags. The layout is no longer needed afterwards. */
-    List<PushedImage> record(List<ImageCommands.Source> sources, String selector) throws NoSpaceException, InterruptedException {
+    List<PushedImage> record(List<ImageCommands.Source> sources, String selector)
+            throws NoSpaceException, InterruptedException {
         List<PushedImage> added = await(
                         commands.push(sources, new ImageCommands.Options(selector, OptionalInt.empty(), false, 0)))
                 .added();

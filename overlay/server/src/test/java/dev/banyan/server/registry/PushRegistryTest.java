@@ -242,6 +242,28 @@ class PushRegistryTest {
                 .is(201);
     }
 
+    @Test
+    void aDamagedLayerOnTheNodeIsNotReusedButUploadedAgain() throws IOException {
+        String name = "shop/damaged";
+        byte[] manifest = ci.image(name, "intact");
+        ci.put(name, "1", manifest).is(201);
+        Files.write(
+                nodes.directory("issuer")
+                        .resolve("received")
+                        .resolve(StoredImages.name("main", name))
+                        .resolve(StoredImages.BLOBS)
+                        .resolve(Sha256.hex("intact")),
+                json("broken"));
+
+        RegistryClient later = grant("later", "shop*", "role=web", "push");
+        later.put(name, "2", manifest).fails(400, "MANIFEST_BLOB_UNKNOWN");
+        await().until(() ->
+                later.send("HEAD", name + "/blobs/" + Sha256.of(json("intact"))).status() == 404);
+        later.put(name, "2", later.image(name, "intact")).is(201);
+        assertThat(later.get(name + "/blobs/" + Sha256.of(json("intact"))).body())
+                .isEqualTo(json("intact"));
+    }
+
     /** All that a client can observe of some requests about a manifest and a layer, without their digests and the IDs of uploads. */
     private static List<String> probe(byte[] manifest, byte[] layer) {
         String digest = Sha256.of(layer);

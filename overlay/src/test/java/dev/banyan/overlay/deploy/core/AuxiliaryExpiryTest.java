@@ -133,6 +133,15 @@ class AuxiliaryExpiryTest {
     }
 
     @Test
+    void aDeploymentCanNeedAnImageThatWasPushedOnlyByDigest() {
+        PushedImage image = pushByDigest("untagged");
+        Application.Image declared = new Application.Image("shop", image.digest());
+
+        assertThat(Application.Image.of(image)).isEqualTo(declared);
+        assertThat(new ImageCatalog(images).pushesOf(declared)).containsExactly(image);
+    }
+
+    @Test
     void aLimitedRemovalLeavesTheReferrersOfOtherMembers() {
         refer("one", "for all");
         selector = "role=web";
