@@ -1,2 +1,0 @@
-/** Tests of the registry on the remote port. */
-package dev.banyan.server.registry;
