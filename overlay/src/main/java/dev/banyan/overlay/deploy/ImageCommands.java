@@ -123,6 +123,27 @@ public final class ImageCommands {
         });
     }
 
+    /**
+     * The selector of a push that names none: in strict mode that of the last push to its repositories, and otherwise the empty one.
+     *
+     * @throws OverlayException if the repositories have different ones
+     */
+    public String defaultSelector(List<Source> sources) {
+        List<String> selectors = sources.stream()
+                .filter(any -> context.settings().strict())
+                .flatMap(source -> catalog().of(source.repository()).stream().limit(1))
+                .map(PushedImage::selector)
+                .distinct()
+                .toList();
+        if (selectors.size() > 1) {
+            throw new OverlayException(
+                    "nothing was pushed, because the repositories were last pushed to different members ("
+                            + selectors.stream().map(Selectors::text).collect(Collectors.joining("; "))
+                            + "); select them with --where or --all-members");
+        }
+        return selectors.isEmpty() ? "" : selectors.get(0);
+    }
+
     /** The base of an image is the last one of its repository, preferably for the same members. */
     private CompletableFuture<?> obtainBases(List<Source> sources, String selector) {
         List<CompletableFuture<?>> downloads = new ArrayList<>();

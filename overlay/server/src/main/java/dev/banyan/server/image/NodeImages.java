@@ -69,27 +69,34 @@ public final class NodeImages implements ImageBackend {
     }
 
     private ImageUpload newUpload(ImageRequest request, Consumer<String> permit) {
-        ImageCommands.Options options =
-                new ImageCommands.Options(request.selector(), request.keep(), request.pin(), request.maxFailures());
         return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, budget, archive -> {
             archive.sources().forEach(source -> permit.accept(source.repository()));
+            boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
+            String selector = omitsSelector ? commands.defaultSelector(archive.sources()) : request.selector();
+            ImageCommands.Options options =
+                    new ImageCommands.Options(selector, request.keep(), request.pin(), request.maxFailures());
             ImageCommands.Result result =
                     commands.push(archive.sources(), options).join();
             List<String> notes = new ArrayList<>(archive.notes());
+            if (omitsSelector && !selector.isEmpty()) {
+                notes.add("using the selector of the last push: --where " + selector);
+            }
             result.previous()
                     .forEach(previous -> result.added().stream()
                             .filter(image -> image.overrides(previous))
-                            .forEach(image -> comparison(previous, image, result.repeated())
+                            .forEach(image -> comparison(previous, image, result.repeated(), omitsSelector)
                                     .ifPresent(notes::add)));
             return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
         });
     }
 
     /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */
-    private static Optional<String> comparison(PushedImage previous, PushedImage pushed, List<PushedImage> repeated) {
+    private static Optional<String> comparison(
+            PushedImage previous, PushedImage pushed, List<PushedImage> repeated, boolean omitsSelector) {
         String name = pushed.name();
         if (pushed.selector().isEmpty() && !previous.selector().isEmpty()) {
-            return Optional.of(name + " now targets all members; its last push had --where " + previous.selector());
+            return Optional.of(name + " now targets all members; its last push had --where " + previous.selector()
+                    + (omitsSelector ? "; to inherit an omitted selector, set banyan.deploy.strict = on" : ""));
         }
         String change = pushed.repeats(previous) ? " is unchanged" : " returns to an image that was pushed before";
         return repeated.stream().anyMatch(pushed::repeats)

@@ -8,8 +8,20 @@ import java.util.OptionalInt;
  *
  * @param tags replace the names in the archive, unless there are none
  * @param image the one to push from an archive with several; empty for all
- * @param selector empty for all members
+ * @param selector empty for all members or, in strict mode, for that of the last push
+ * @param allMembers whether an empty selector means all members in strict mode too
  * @param keep empty for that of the last push
  */
 public record ImageRequest(
-        List<String> tags, String image, String selector, OptionalInt keep, boolean pin, int maxFailures) {}
+        List<String> tags,
+        String image,
+        String selector,
+        boolean allMembers,
+        OptionalInt keep,
+        boolean pin,
+        int maxFailures) {
+    /** Returns this request for exactly these members; the empty selector means all. */
+    public ImageRequest targeting(String members) {
+        return new ImageRequest(tags, image, members, members.isEmpty(), keep, pin, maxFailures);
+    }
+}

@@ -34,7 +34,8 @@ import org.apache.pekko.util.ByteString;
 
 /** Handles the requests about pushed images. Archives arrive over a WebSocket, as in {@link SendRoutes}. */
 final class ImageRoutes extends AllDirectives {
-    static final List<String> PARAMETERS = List.of("tags", "image", RequestValues.WHERE, "keep", "pin", "maxFailures");
+    static final List<String> PARAMETERS =
+            List.of("tags", "image", RequestValues.WHERE, "allMembers", "keep", "pin", "maxFailures");
 
     private final Executor blocking;
     private final AdminBackend backend;
@@ -86,6 +87,7 @@ final class ImageRoutes extends AllDirectives {
                 RequestValues.selector(given.values())
                         .map(ImageRoutes::recordable)
                         .orElse(""),
+                Boolean.parseBoolean(given.choice("allMembers", "false", "true")),
                 keep.map(OptionalInt::of).orElseGet(OptionalInt::empty),
                 Boolean.parseBoolean(given.choice("pin", "false", "true")),
                 given.positive("maxFailures").orElse(0));

@@ -70,10 +70,9 @@ final class RemoteImages extends AllDirectives {
                 .bound(RequestValues.selector(request.parameters()))
                 .map(Selector::toString)
                 .orElse("");
-        ImageRequest bounded =
-                new ImageRequest(given.tags(), given.image(), selector, given.keep(), given.pin(), given.maxFailures());
         return local.push(
-                backend.images().upload(bounded, repository -> request.require(Verb.PUSH, repository)),
+                backend.images()
+                        .upload(given.targeting(selector), repository -> request.require(Verb.PUSH, repository)),
                 upload -> RemoteContent.supervised(request, upload),
                 request::hold);
     }

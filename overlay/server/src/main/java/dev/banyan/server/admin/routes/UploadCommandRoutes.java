@@ -104,6 +104,7 @@ final class UploadCommandRoutes {
     /** The fields are validated as the parameters of a local push are. */
     private static ImageRequest options(RemoteRequest request, PushUploadRequest body) {
         Map<String, List<String>> options = new HashMap<>();
+        options.put("allMembers", List.of("true"));
         request.caller()
                 .bound(body.selector())
                 .map(Selector::toString)

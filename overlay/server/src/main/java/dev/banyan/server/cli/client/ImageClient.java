@@ -50,6 +50,7 @@ public final class ImageClient {
                 + parameter("tags", String.join(",", request.tags()))
                 + parameter("image", request.image())
                 + parameter("where", request.selector())
+                + (request.allMembers() ? "&allMembers=true" : "")
                 + (request.keep().isPresent() ? "&keep=" + request.keep().getAsInt() : "")
                 + (request.maxFailures() > 0 ? "&maxFailures=" + request.maxFailures() : "");
         MessageSocket.Messages parts = sink -> {

@@ -70,9 +70,7 @@ final class DeployArguments {
      * @param project supplies the hooks and images; empty for a promotion, which keeps the tested ones
      */
     DeployOptions options(CommandSpec spec, Supplier<DirectoryOptions> directory, Optional<ProjectFile> project) {
-        if (allMembers && spec.commandLine().getParseResult().hasMatchedOption("--where")) {
-            throw new ParameterException(spec.commandLine(), "--all-members and --where exclude each other; omit one");
-        }
+        TargetOptions.requireNoSelector(allMembers, spec);
         try {
             DeployOptions options = rollout.applyTo(application.applyTo(DeployOptions.defaults(), project))
                     .withShared(shared)

@@ -66,8 +66,11 @@ final class PushCommand implements Runnable {
             names = "--where",
             paramLabel = "SELECTOR",
             description =
-                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: all members).")
+                    "Target the members whose labels meet all of these conditions, now or later, such as role=web,zone!=b (default: that of the last push in strict mode, otherwise all members).")
     private List<String> where = List.of();
+
+    @Option(names = "--all-members", description = "Target all members, whatever the last selector was.")
+    private boolean allMembers;
 
     @Option(
             names = "--keep",
@@ -158,6 +161,7 @@ final class PushCommand implements Runnable {
             throw new ParameterException(
                     spec.commandLine(), "--keep must be 1 to " + ImageCatalog.KEEP_MAX + ", was " + keep);
         }
+        TargetOptions.requireNoSelector(allMembers, spec);
         if (maxFailures < 0) {
             throw new ParameterException(spec.commandLine(), "--max-failures must be 0 or more, was " + maxFailures);
         }
@@ -170,6 +174,7 @@ final class PushCommand implements Runnable {
                 tags,
                 image,
                 TargetOptions.selector(where, spec).map(Selector::toString).orElse(""),
+                allMembers,
                 keep == null ? OptionalInt.empty() : OptionalInt.of(keep),
                 pin,
                 maxFailures);

@@ -79,6 +79,13 @@ public final class TargetOptions {
         }
     }
 
+    /** Throws {@link ParameterException} if both {@code --all-members} and {@code --where} were typed. */
+    public static void requireNoSelector(boolean allMembers, CommandSpec spec) {
+        if (allMembers && spec.commandLine().getParseResult().hasMatchedOption("--where")) {
+            throw new ParameterException(spec.commandLine(), "--all-members and --where exclude each other; omit one");
+        }
+    }
+
     /** The receivers for a request that includes the node itself; empty for all. See {@link #others}. */
     public List<String> members(Console console, AdminClient client) {
         return choose(to(), console, client, true);

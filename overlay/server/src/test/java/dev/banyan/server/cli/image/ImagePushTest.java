@@ -61,7 +61,7 @@ class ImagePushTest {
     }
 
     private static void startCi() {
-        nodes.start("ci", "banyan.labels.role=ci", "banyan.bulk.receive-directory=\"\"");
+        nodes.start("ci", "banyan.labels.role=ci", "banyan.bulk.receive-directory=\"\"", "banyan.deploy.strict=on");
     }
 
     private static void startWeb() {
@@ -303,9 +303,23 @@ class ImagePushTest {
         assertThat(nodes.at("issuer", "image", "status", "wide:1").succeeds().err())
                 .contains("where role=web");
         assertThat(push("issuer", "wide:1", "1").succeeds().err())
-                .contains("wide:1 now targets all members", "--where role=web")
+                .contains("wide:1 now targets all members", "--where role=web", "banyan.deploy.strict")
                 .doesNotContain("unchanged");
         assertThat(nodes.at("issuer", "image", "list", "wide").succeeds().out()).containsOnlyOnce("(was 1)");
+    }
+
+    @Test
+    void aStrictPushInheritsTheSelectorOfItsRepository() throws Exception {
+        push("ci", "strict:1", "1", "--where", "role=web").succeeds();
+
+        assertThat(json(push("ci", "strict:2", "2")).at("/images/0/selector").asText())
+                .isEqualTo("role=web");
+        assertThat(json(push("ci", "strict:3", "3", "--all-members", "--max-failures", "1"))
+                        .at("/images/0/selector")
+                        .asText())
+                .isEmpty();
+        push("ci", "other:1", "1", "--where", "role=web").succeeds();
+        push("ci", "strict:4,other:2", "4").fails("different members");
     }
 
     @Test
