@@ -30,8 +30,8 @@ public final class AuditLog {
     /** A part has its current file and one predecessor, each of at most this size. */
     static final long FILE_BYTES_MAX = 8 << 20;
 
-    static final int ANONYMOUS_PER_MINUTE_MAX = 120;
-    static final int ANONYMOUS_PER_ADDRESS_AND_MINUTE_MAX = 20;
+    static final int ANONYMOUS_PER_MINUTE_MAX = 300;
+    static final int ANONYMOUS_PER_ADDRESS_AND_MINUTE_MAX = 60;
 
     private static final int FORMAT = 1;
     private static final long MINUTE_MILLIS = 60_000;

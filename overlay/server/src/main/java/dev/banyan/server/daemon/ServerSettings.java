@@ -1,6 +1,7 @@
 package dev.banyan.server.daemon;
 
 import dev.banyan.overlay.OverlaySettings;
+import dev.banyan.overlay.enrol.Enrolment;
 import dev.banyan.overlay.node.config.NodeConfig;
 import dev.banyan.server.access.RemoteSettings;
 import dev.banyan.server.admin.AdminSettings;
@@ -39,6 +40,11 @@ public record ServerSettings(
      */
     public static void validate(OverlaySettings settings) {
         NodeConfig.checkStandalone(settings);
-        from(settings);
+        Optional<RemoteSettings> remote = from(settings).remote();
+        // A node that has yet to join gets its certificate when it starts.
+        if (!Enrolment.isPending(settings.config(), System.getenv())) {
+            remote.ifPresent(
+                    port -> port.requireCertificates(Section.at(Enrolment.complete(settings.config()), "banyan")));
+        }
     }
 }

@@ -34,6 +34,18 @@ class ServerSettingsTest {
     }
 
     @Test
+    void aRemotePortNeedsACertificate() {
+        assertThatThrownBy(() -> validate("banyan.remote.port = 7443"))
+                .hasMessageContainingAll("node.conf: 2: banyan.remote.port: ", "banyan init");
+    }
+
+    @Test
+    void aRemoteAddressMustBeReachable() {
+        assertThatThrownBy(() -> validate("banyan.remote { port = 7443, addresses = [\"0.0.0.0\"] }"))
+                .hasMessageContainingAll("banyan.remote.addresses: ", "was '0.0.0.0'");
+    }
+
+    @Test
     void aMissingTokenFileIsATransientFailure() {
         assertThatThrownBy(() -> validate("banyan.admin.read-token-file = none.token"))
                 .isInstanceOf(UnavailableSettingException.class);

@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.access.ForbiddenException;
+import dev.banyan.server.access.UnauthenticatedException;
 import dev.banyan.server.admin.AdminSettings;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.time.Duration;
@@ -199,7 +200,8 @@ final class OpenStreams extends AllDirectives {
         Throwable cause = ErrorResponses.cause(failure);
         if (cause instanceof OverlayException
                 || cause instanceof BadRequestException
-                || cause instanceof ForbiddenException) {
+                || cause instanceof ForbiddenException
+                || cause instanceof UnauthenticatedException) {
             return String.valueOf(cause.getMessage());
         }
         if (ErrorResponses.isShutdown(cause)) {

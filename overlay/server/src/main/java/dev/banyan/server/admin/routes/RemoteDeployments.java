@@ -136,11 +136,7 @@ final class RemoteDeployments extends AllDirectives {
         Supplier<CompletionStage<?>> work = DeploymentRoutes.work(
                         view, request.variable(Rule.NAME), verb, request.body())
                 .orElseThrow();
-        return local.whenDone(() -> {
-            CompletionStage<?> result = work.get();
-            request.resultFrom(result);
-            return result;
-        });
+        return local.whenDone(() -> RemoteWork.start(request, work));
     }
 
     /** A promotion reads its source, and may name other images. */

@@ -147,7 +147,7 @@ final class RemoteExchange implements RemoteRequest {
 
     /** Records a failure before it becomes a response, which has less detail. */
     void failed(Throwable cause) {
-        if (cause instanceof UnauthenticatedException unknown) {
+        if (cause instanceof UnauthenticatedException unknown && caller == null) {
             // Registry clients ask without credentials to learn how to authenticate.
             if (http.getHeader("Authorization").isPresent()
                     || !http.getUri().path().equals("/v2/")) {
@@ -159,7 +159,8 @@ final class RemoteExchange implements RemoteRequest {
                 isRecorded = true;
             }
         } else {
-            record(ErrorResponses.isForbidden(cause) ? AuditEntry.REFUSED : AuditEntry.FAILED, cause.getMessage());
+            boolean isRefusal = ErrorResponses.isForbidden(cause) || cause instanceof UnauthenticatedException;
+            record(isRefusal ? AuditEntry.REFUSED : AuditEntry.FAILED, cause.getMessage());
         }
     }
 
@@ -174,7 +175,7 @@ final class RemoteExchange implements RemoteRequest {
                     : response.status().toString();
             record(response.status().equals(StatusCodes.FORBIDDEN) ? AuditEntry.REFUSED : AuditEntry.FAILED, detail);
         } else {
-            record(AuditEntry.OK, "");
+            record(AuditEntry.OK, variables.size() > 1 ? http.getUri().path() : "");
         }
         return response;
     }

@@ -73,7 +73,7 @@ final class RemoteImages extends AllDirectives {
         return local.push(
                 backend.images()
                         .upload(given.targeting(selector), repository -> request.require(Verb.PUSH, repository)),
-                upload -> RemoteContent.supervised(request, upload),
+                upload -> RemoteWork.supervised(request, upload),
                 request::hold);
     }
 

@@ -55,6 +55,8 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
     private final RejectionHandler rejections =
             RejectionHandler.defaultHandler().mapRejectionResponse(Responses::asJson);
 
+    private record UnknownPath(String error, List<String> routes) {}
+
     RemoteRoutes(
             ActorSystem<?> system, AdminSettings settings, RemoteGateway remote, AdminBackend backend, PortGate gate) {
         this.system = system;
@@ -179,13 +181,18 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
     }
 
     private Route notFound(HttpRequest http) {
-        return complete(error(
-                http,
-                StatusCodes.NOT_FOUND,
-                "UNSUPPORTED",
-                "the remote port does not serve " + http.method().value() + " "
-                        + BadRequestException.quoted(http.getUri().path())
-                        + "; run this on the node itself, or upgrade the node"));
+        String message = "the remote port does not serve " + http.method().value() + " "
+                + BadRequestException.quoted(http.getUri().path());
+        return complete(
+                isRegistry(http)
+                        ? error(http, StatusCodes.NOT_FOUND, "UNSUPPORTED", message)
+                        : Responses.json(
+                                StatusCodes.NOT_FOUND,
+                                new UnknownPath(
+                                        message + "; run this on the node itself, or upgrade the node",
+                                        table.stream()
+                                                .map(RemoteRoute::toString)
+                                                .toList())));
     }
 
     /** @param code of the OCI distribution specification, whose error format registry clients expect */

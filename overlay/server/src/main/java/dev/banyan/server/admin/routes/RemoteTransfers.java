@@ -61,7 +61,7 @@ final class RemoteTransfers extends AllDirectives {
     Route send(RemoteRequest request) {
         SendOptions options = bounded(request.caller(), SendRoutes.options(request.parameters()));
         return sending.socket(
-                RemoteContent.supervised(
+                RemoteWork.supervised(
                         request,
                         backend.transfers()
                                 .send(SendRoutes.name(request.parameters()), options)

@@ -120,10 +120,6 @@ final class UploadCommandRoutes {
     }
 
     private Route execute(RemoteRequest request, Supplier<CompletionStage<?>> command) {
-        return deployments.whenDone(() -> {
-            CompletionStage<?> result = command.get();
-            request.resultFrom(result);
-            return result;
-        });
+        return deployments.whenDone(() -> RemoteWork.start(request, command));
     }
 }

@@ -1,22 +1,48 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.server.access.http.RemoteRequest;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.pf.PFBuilder;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Supervises content that arrives over a WebSocket of the remote port. */
-final class RemoteContent {
+/** Supervises the commands and WebSocket uploads of the remote port, whose results come after their handlers have returned. */
+final class RemoteWork {
+    private static final Logger LOG = LoggerFactory.getLogger(AdminServer.class);
+
     /** A local pipe may pause for hours, but a remote client must not hold disk space and a stream for that long. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(2);
 
-    private RemoteContent() {}
+    private RemoteWork() {}
+
+    /** Starts a command, and takes its result for the audit log. */
+    static CompletionStage<?> start(RemoteRequest request, Supplier<CompletionStage<?>> command) {
+        CompletionStage<?> result = command.get()
+                .exceptionallyCompose(failure -> CompletableFuture.failedStage(withoutOtherNames(failure)));
+        request.resultFrom(result);
+        return result;
+    }
+
+    /** The message about a full disk names the largest content on the node. */
+    static Throwable withoutOtherNames(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof NoSpaceException) {
+                LOG.warn("a remote request failed: {}", cause.getMessage());
+                return new OverlayException("the node's disk is full; see 'banyan store usage' there");
+            }
+        }
+        return failure;
+    }
 
     /** Fails the upload if it stalls, and takes the result for the audit log from its only report. */
     static <T> Flow<ByteString, T, NotUsed> supervised(RemoteRequest request, Flow<ByteString, T, NotUsed> upload) {
@@ -30,6 +56,9 @@ final class RemoteContent {
                                         "the upload has stalled for " + Durations.text(STALL_TIMEOUT), e))
                         .build())
                 .via(upload)
+                .mapError(new PFBuilder<Throwable, Throwable>()
+                        .matchAny(RemoteWork::withoutOtherNames)
+                        .build())
                 .map(report -> {
                     result.complete(report);
                     return report;
