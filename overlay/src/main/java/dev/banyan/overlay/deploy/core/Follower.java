@@ -352,7 +352,8 @@ public final class Follower {
                 ? null
                 : to.needed()
                         .filter(needed -> needed.files().version().equals(version))
-                        .findFirst()
+                        // If the running version has the same files, only the target replaces a modified copy.
+                        .reduce((running, target) -> target)
                         .orElse(null);
         Copy copy = content == null ? null : staging.get(content).orElse(null);
         if (to == null || content == null || copy == null) {

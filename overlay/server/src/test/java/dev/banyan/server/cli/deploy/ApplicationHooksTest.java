@@ -101,6 +101,17 @@ class ApplicationHooksTest {
     }
 
     @Test
+    void aVersionThatChangesOnlyAHookReplacesAModifiedCopy() throws IOException {
+        Path build = cluster.build("app-i", "1");
+        deploy(build, "app-i", "hooks.activate = \"echo 9 >version\"").succeeds();
+
+        deploy(build, "app-i", "hooks.activate = " + log("$(cat version)"), "--batch", "1")
+                .succeeds();
+
+        assertThat(logged("app-i")).containsExactly("1");
+    }
+
+    @Test
     void aSingleFileKeepsItsHooksWithoutTheProjectFileUntilTheyAreRemoved() throws IOException {
         Path jar = Files.writeString(root.resolve("b.jar"), "1");
         deploy(jar, "app-b", "hooks.activate = " + log("$(cat b.jar)")).succeeds();
