@@ -129,9 +129,15 @@ public final class ImageCommands {
      * @throws OverlayException if the repositories have different ones
      */
     public String defaultSelector(List<Source> sources) {
+        return context.settings().strict() ? inheritedSelector(sources, "") : "";
+    }
+
+    /** As {@link #defaultSelector} in strict mode, among the pushes within a limit. Without such a push, it is the limit. */
+    public String inheritedSelector(List<Source> sources, String limit) {
         List<String> selectors = sources.stream()
-                .filter(any -> context.settings().strict())
-                .flatMap(source -> catalog().of(source.repository()).stream().limit(1))
+                .flatMap(source -> catalog().of(source.repository()).stream()
+                        .filter(image -> Selectors.implies(image.selector(), limit))
+                        .limit(1))
                 .map(PushedImage::selector)
                 .distinct()
                 .toList();
@@ -141,7 +147,7 @@ public final class ImageCommands {
                             + selectors.stream().map(Selectors::text).collect(Collectors.joining("; "))
                             + "); select them with --where or --all-members");
         }
-        return selectors.isEmpty() ? "" : selectors.get(0);
+        return selectors.isEmpty() ? limit : selectors.get(0);
     }
 
     /** The base of an image is the last one of its repository, preferably for the same members. */

@@ -70,7 +70,8 @@ record NodeUploads(GroupMember group, NodeTransfers transfers, NodeImages images
     }
 
     @Override
-    public PushReport push(InputStream archive, long bytes, ImageRequest request, Consumer<String> authorise) {
-        return images.push(archive, bytes, limits.bytesMax(), request, authorise);
+    public PushReport push(
+            InputStream archive, long bytes, ImageRequest request, String limit, Consumer<String> authorise) {
+        return images.push(archive, bytes, limits.bytesMax(), request, limit, authorise);
     }
 }

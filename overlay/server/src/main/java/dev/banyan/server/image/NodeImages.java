@@ -54,31 +54,40 @@ public final class NodeImages implements ImageBackend {
 
     @Override
     public Upload upload(ImageRequest request, Consumer<String> permit) {
-        return newUpload(request, permit);
+        return newUpload(request, Optional.empty(), permit);
     }
 
     /**
-     * Pushes an archive that is already on this node. Blocks.
+     * Pushes a remote client's archive that is already on this node. Blocks.
      *
      * @param unpackedBytesMax the limit of its uncompressed size
+     * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
      * @param permit as in {@link #upload(ImageRequest, Consumer)}
      */
     public PushReport push(
-            InputStream archive, long bytes, long unpackedBytesMax, ImageRequest request, Consumer<String> permit) {
-        return newUpload(request, permit).finish(archive, bytes, unpackedBytesMax);
+            InputStream archive,
+            long bytes,
+            long unpackedBytesMax,
+            ImageRequest request,
+            String limit,
+            Consumer<String> permit) {
+        return newUpload(request, Optional.of(limit), permit).finish(archive, bytes, unpackedBytesMax);
     }
 
-    private ImageUpload newUpload(ImageRequest request, Consumer<String> permit) {
+    private ImageUpload newUpload(ImageRequest request, Optional<String> limit, Consumer<String> permit) {
         return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, budget, archive -> {
             archive.sources().forEach(source -> permit.accept(source.repository()));
             boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
-            String selector = omitsSelector ? commands.defaultSelector(archive.sources()) : request.selector();
+            String selector = omitsSelector
+                    ? limit.map(within -> commands.inheritedSelector(archive.sources(), within))
+                            .orElseGet(() -> commands.defaultSelector(archive.sources()))
+                    : request.selector();
             ImageCommands.Options options =
                     new ImageCommands.Options(selector, request.keep(), request.pin(), request.maxFailures());
             ImageCommands.Result result =
                     commands.push(archive.sources(), options).join();
             List<String> notes = new ArrayList<>(archive.notes());
-            if (omitsSelector && !selector.isEmpty()) {
+            if (omitsSelector && !selector.equals(limit.orElse(""))) {
                 notes.add("using the selector of the last push: --where " + selector);
             }
             result.previous()

@@ -50,9 +50,11 @@ public final class UploadCommands {
         /**
          * Pushes the images of an archive.
          *
+         * @param limit the grant's selector
          * @param authorise is given every repository before anything is recorded, and throws to refuse it
          */
-        PushReport push(InputStream archive, long bytes, ImageRequest request, Consumer<String> authorise);
+        PushReport push(
+                InputStream archive, long bytes, ImageRequest request, String limit, Consumer<String> authorise);
     }
 
     private final UploadStore store;
@@ -213,7 +215,7 @@ public final class UploadCommands {
     /**
      * Pushes the images of an archive.
      *
-     * @param request has a selector within the grant
+     * @param request has a selector within the grant, or inherits one
      * @param authorise as in {@link Node#push}
      */
     public CompletionStage<PushReport> push(
@@ -224,7 +226,11 @@ public final class UploadCommands {
                 () -> reading(
                         get(caller, id, Purpose.PUSH),
                         true,
-                        content -> CompletableFuture.completedFuture(
-                                node.push(new ContentStream(content), content.sizeBytes(), request, authorise))));
+                        content -> CompletableFuture.completedFuture(node.push(
+                                new ContentStream(content),
+                                content.sizeBytes(),
+                                request,
+                                caller.grant().permissions().selector(),
+                                authorise))));
     }
 }

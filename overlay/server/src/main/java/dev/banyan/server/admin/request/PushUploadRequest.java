@@ -13,6 +13,7 @@ public record PushUploadRequest(
         List<String> tags,
         Optional<String> image,
         Optional<String> where,
+        boolean allMembers,
         Optional<Integer> keep,
         boolean pin,
         Optional<Integer> maxFailures) {

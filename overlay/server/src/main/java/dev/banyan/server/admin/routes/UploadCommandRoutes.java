@@ -104,11 +104,13 @@ final class UploadCommandRoutes {
     /** The fields are validated as the parameters of a local push are. */
     private static ImageRequest options(RemoteRequest request, PushUploadRequest body) {
         Map<String, List<String>> options = new HashMap<>();
-        options.put("allMembers", List.of("true"));
-        request.caller()
-                .bound(body.selector())
-                .map(Selector::toString)
-                .ifPresent(selector -> options.put(RequestValues.WHERE, List.of(selector)));
+        options.put("allMembers", List.of(String.valueOf(body.allMembers())));
+        if (body.selector().isPresent() || body.allMembers()) {
+            request.caller()
+                    .bound(body.selector())
+                    .map(Selector::toString)
+                    .ifPresent(selector -> options.put(RequestValues.WHERE, List.of(selector)));
+        }
         if (!body.tags().isEmpty()) {
             options.put("tags", List.of(String.join(",", body.tags())));
         }

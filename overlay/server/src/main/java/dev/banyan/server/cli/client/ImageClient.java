@@ -67,6 +67,7 @@ public final class ImageClient {
                 request.tags(),
                 Optional.of(request.image()).filter(image -> !image.isEmpty()),
                 Optional.of(request.selector()).filter(selector -> !selector.isEmpty()),
+                request.allMembers(),
                 request.keep().stream().boxed().findFirst(),
                 request.pin(),
                 Optional.of(request.maxFailures()).filter(count -> count > 0));

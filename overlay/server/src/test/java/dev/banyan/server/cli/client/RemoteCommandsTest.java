@@ -324,8 +324,20 @@ class RemoteCommandsTest {
                 .containsPattern(REUSED + " 2\\d\\d");
         remote("image", "push", Files.write(home.resolve("3.tar"), foreign)).fails("name 'bank'");
 
-        assertThat(json(remote("image", "list", "--json")).findValuesAsText("tag"))
+        assertThat(json(remote("image", "list", "shop", "--json")).findValuesAsText("tag"))
                 .containsExactly("2", "1");
+    }
+
+    @Test
+    void aPushWithoutASelectorInheritsTheLastOne() throws IOException {
+        Path layout = TestArchive.oci(List.of("shop-narrow:1"), random(12, 100)).writeDirectory(home.resolve("layout"));
+        remote("image", "push", layout, "--where", "zone!=b").succeeds();
+
+        JsonNode inherited = json(remote("image", "push", layout, "--tag", "shop-narrow:2", "--json"));
+        JsonNode widened = json(remote("image", "push", layout, "--tag", "shop-narrow:3", "--all-members", "--json"));
+
+        assertThat(inherited.at("/images/0/selector").asText()).contains("role=web", "zone!=b");
+        assertThat(widened.at("/images/0/selector").asText()).isEqualTo("role=web");
     }
 
     private RemoteConnection connection() {
