@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.server.Main;
 import dev.banyan.server.access.RemoteCluster.Response;
 import dev.banyan.server.access.RemoteSamples.Outsider;
 import dev.banyan.server.access.RemoteSamples.Sample;
+import dev.banyan.server.cli.RecordedConsole;
 import dev.banyan.server.image.TestArchive;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -335,5 +337,27 @@ class RemotePortTest {
         assertThat(cluster.call("", "GET /v1/access", "", "Authorization", basic)
                         .status())
                 .isEqualTo(401);
+    }
+
+    @Test
+    void theCommandLineExchangesAnIdTokenForASession() throws Exception {
+        try (TestIssuer issuer = new TestIssuer()) {
+            String token = cluster.grant(
+                    "gitlab", "--names=cli", WEB, "--can=read", "--issuer", issuer.url(), "--claim=repository=acme/*");
+            String valid = TestIssuer.sign(issuer.claims(Instant.now()), TestIssuer.FIRST);
+            String foreign = TestIssuer.sign(issuer.claims(Instant.now()).audience("other"), TestIssuer.FIRST);
+            RecordedConsole job = RecordedConsole.with(Map.of(AccessToken.VARIABLE, token, "BANYAN_ID_TOKEN", valid));
+            RecordedConsole other =
+                    RecordedConsole.with(Map.of(AccessToken.VARIABLE, token, "BANYAN_ID_TOKEN", foreign));
+
+            assertThat(Main.run(job.console(), "login", "--print"))
+                    .as(job.err())
+                    .isZero();
+            assertThat(Main.run(other.console(), "members")).isOne();
+
+            assertThat(cluster.call(job.out().strip(), "GET /v1/access", "").status())
+                    .isEqualTo(200);
+            assertThat(other.err()).contains("rejected the token").doesNotContain(foreign);
+        }
     }
 }
