@@ -68,9 +68,7 @@ public final class AccessCommand {
             },
             footer = {
                 "banyan access create ci --names 'shop*' --where role=web --can deploy,push",
-                "# Without a secret",
-                "banyan access create ci --names shop --where role=web --can deploy \\",
-                "    --issuer github --claim repository=acme/shop --claim ref=refs/heads/main"
+                "banyan access create ana --names '*' --all-members --can read --ttl 90d"
             })
     void create(
             @Parameters(paramLabel = "NAME", description = "The name of the grant in histories and the audit log.")
@@ -158,7 +156,10 @@ public final class AccessCommand {
 
     @Command(
             name = "list",
-            description = "List the grants.",
+            description = {
+                "List the grants.",
+                "Expired grants are listed until you remove them. Tokens are never shown."
+            },
             footer = {"banyan access list"})
     void list(@Option(names = "--json", description = JSON) boolean json) {
         List<Grant> grants = run(directory()::grants);
@@ -218,7 +219,10 @@ public final class AccessCommand {
 
     @Command(
             name = "log",
-            description = "Show the audit log of the remote port.",
+            description = {
+                "Show the audit log of the remote port.",
+                "Lists logins, commands, refusals and changes of grants, oldest first."
+            },
             footer = {"banyan access log", "banyan access log --grant ci --refused"})
     void log(
             @Option(names = "--grant", paramLabel = "NAME", description = "Show only the entries of this grant.")

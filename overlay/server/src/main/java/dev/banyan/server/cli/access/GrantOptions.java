@@ -81,7 +81,8 @@ final class GrantOptions {
     @Option(
             names = "--claim",
             paramLabel = "NAME=PATTERN",
-            description = "A claim that an ID token must have. Repeatable; patterns of one claim are alternatives.")
+            description =
+                    "A claim that an ID token must have, such as repository=acme/shop. Repeatable; patterns of one claim are alternatives.")
     private List<String> claims = new ArrayList<>();
 
     Permissions permissions() {
