@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy.core;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ public final class Driver {
     /** Stands for the members of an inherited wave that are silent and whose names did not fit into the record. */
     private static final String UNNAMED = "(unnamed member)";
 
+    /** The sets of targets that a driver remembers: its first one, and the latest. */
+    private static final int TARGET_SETS_MAX = 32;
+
     private record Silence(long sinceNanos, int surveys) {
         Silence continued() {
             return new Silence(sinceNanos, surveys + 1);
@@ -45,6 +49,9 @@ public final class Driver {
 
     private final Set<String> deployers;
     private final Map<String, Silence> silences = new TreeMap<>();
+
+    /** The targets of each record that this driver has seen. A successor counts those of the last record that has reached it. */
+    private final List<Set<String>> targetSets = new ArrayList<>();
 
     /** The members of the open wave, and those among them that have not finished. */
     private final Set<String> wave = new TreeSet<>();
@@ -87,7 +94,11 @@ public final class Driver {
         trackWave(head, survey);
         trackSwitched(progress, survey);
         Targets targets = progress.targets().updated(survey).withSwitched(switched);
-        if (isCutOff(gate, targets, survey) || mayHaveSuccessor(quorum, survey)) {
+        remember(progress.targets().counted());
+        // Targets that are new to this driver must not make up for those that a successor may have.
+        boolean isOutnumbered = isDeployerSilent(survey)
+                && !targetSets.stream().allMatch(set -> Quorum.reachesShare(gate, set, survey));
+        if (isCutOff(gate, targets, survey) || isOutnumbered || mayHaveSuccessor(quorum, survey)) {
             silences.clear();
             bakeStartNanos = OptionalLong.empty();
         }
@@ -109,6 +120,7 @@ public final class Driver {
         }
         boolean isReachable = !survey.targets().isEmpty()
                 && gate.isReachable(survey.targets().size(), targets.known())
+                && !isOutnumbered
                 && (hasFenced || quorum.mayTakeOver());
         if (isReachable && hasFenced && pending.isEmpty()) {
             Optional<Progress> next = advance(nowNanos, head, survey, targets, failures);
@@ -121,7 +133,19 @@ public final class Driver {
         return phase == progress.phase() && failures.equals(progress.failures())
                 ? Optional.empty()
                 : Optional.of(progress.step(
-                        phase, progress.waves(), pending.isEmpty() ? targets : progress.targets(), failures));
+                        phase,
+                        progress.waves(),
+                        pending.isEmpty() && !isOutnumbered ? targets : progress.targets(),
+                        failures));
+    }
+
+    private void remember(Set<String> targets) {
+        if (!targetSets.contains(targets)) {
+            targetSets.add(targets);
+        }
+        if (targetSets.size() > TARGET_SETS_MAX) {
+            targetSets.remove(1);
+        }
     }
 
     private void trackWave(Generation head, Survey survey) {
@@ -238,9 +262,12 @@ public final class Driver {
 
     /** Whether a silent deployer may have taken over with the silent targets. An abort would undo its rollout, even a successful one. */
     private boolean mayHaveSuccessor(Quorum quorum, Survey survey) {
-        return quorum.others().mayTakeOver()
-                && deployers.stream()
-                        .anyMatch(deployer -> survey.reports().keySet().stream().noneMatch(deployer::equalsIgnoreCase));
+        return isDeployerSilent(survey) && quorum.others().mayTakeOver();
+    }
+
+    private boolean isDeployerSilent(Survey survey) {
+        return deployers.stream()
+                .anyMatch(deployer -> survey.reports().keySet().stream().noneMatch(deployer::equalsIgnoreCase));
     }
 
     /** The targets that would still obey a former driver. */

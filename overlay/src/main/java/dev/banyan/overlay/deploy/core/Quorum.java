@@ -1,23 +1,41 @@
 package dev.banyan.overlay.deploy.core;
 
+import java.util.Set;
+
 /**
  * The targets that a node reaches, and the roles that they allow it in a rollout.
  *
  * @param responding the targets that respond and follow the node
  * @param refusing the recorded targets that respond, but do not follow the node
  * @param known all targets, including the refusing ones
+ * @param recorded the targets that the record names, which are the only ones that a node in another partition is sure to count
+ * @param recordedSilent those among them that do not respond
  */
-record Quorum(Strategy.Gate gate, int responding, int refusing, int known) {
+record Quorum(Strategy.Gate gate, int responding, int refusing, int known, int recorded, int recordedSilent) {
     static Quorum of(Generation head, Survey survey) {
         Targets recorded = head.progress().targets();
         int refusing = (int) survey.in(Report.State.REFUSED).stream()
                 .filter(member -> recorded.missed().containsKey(member) && !survey.is(member, Report.Flag.OVERLAP))
                 .count();
+        Set<String> named = recorded.counted();
         return new Quorum(
                 head.intent().strategy().gate(),
                 survey.targets().size(),
                 refusing,
-                recorded.updated(survey).known() + refusing);
+                recorded.updated(survey).known() + refusing,
+                named.size(),
+                named.size() - responding(named, survey));
+    }
+
+    /** Whether the share of these targets responds that a driver needs. */
+    static boolean reachesShare(Strategy.Gate gate, Set<String> targets, Survey survey) {
+        return gate.isReachable(responding(targets, survey), targets.size());
+    }
+
+    private static int responding(Set<String> targets, Survey survey) {
+        return (int) targets.stream()
+                .filter(member -> survey.reports().containsKey(member))
+                .count();
     }
 
     /** Whether a driver may start waves. */
@@ -27,15 +45,19 @@ record Quorum(Strategy.Gate gate, int responding, int refusing, int known) {
 
     /** Whether the node may start waves, and the former driver cannot do so with the other targets. */
     boolean mayTakeOver() {
-        return mayDrive() && refusing <= gate.maxFailures() && !others().mayDrive();
+        return mayDrive()
+                && refusing <= gate.maxFailures()
+                && !others().mayDrive()
+                && (recordedSilent == 0 || !gate.isReachable(recordedSilent, recorded));
     }
 
     /** The most that a node in another partition can reach. */
     Quorum others() {
-        return new Quorum(gate, known - responding, 0, known);
+        return new Quorum(gate, known - responding, 0, known, recorded, recorded - recordedSilent);
     }
 
     Quorum without(int targets) {
-        return new Quorum(gate, responding - targets, refusing, known);
+        return new Quorum(
+                gate, responding - targets, refusing, known, recorded, Math.min(recorded, recordedSilent + targets));
     }
 }

@@ -47,6 +47,13 @@ public record Targets(SortedMap<String, Integer> missed, int unnamed, Set<String
                 + (int) missed.values().stream().filter(count -> count <= 1).count();
     }
 
+    /** The names of the members that {@link #known} counts; empty if the record has no room for all of them. */
+    Set<String> counted() {
+        Set<String> names = new TreeSet<>(missed.keySet());
+        names.removeIf(member -> unnamed > 0 || missed.getOrDefault(member, 0) > 1);
+        return names;
+    }
+
     /** Applies a survey: adds the targets in it, and forgets the members that have responded but are none. */
     public Targets updated(Survey survey) {
         SortedMap<String, Integer> next = new TreeMap<>();

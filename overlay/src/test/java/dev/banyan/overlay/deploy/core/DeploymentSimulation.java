@@ -61,9 +61,6 @@ final class DeploymentSimulation {
     private final Set<String> tested = new TreeSet<>();
     private final Set<String> resumed = new TreeSet<>();
 
-    /** By generation and driver, the targets that the driver has last counted. */
-    private final Map<String, Map<String, Set<String>>> counted = new TreeMap<>();
-
     /** The sequence of each record. */
     private final IdentityHashMap<Ledger, Long> order = new IdentityHashMap<>();
 
@@ -376,8 +373,6 @@ final class DeploymentSimulation {
     void written(SimulatedMember author, String environment, Generation generation) {
         order.put(author.records.get(author.name + environment), numbers++);
         observer.written(environment, generation);
-        counted.computeIfAbsent(generation.id(), id -> new TreeMap<>())
-                .put(author.name, generation.progress().targets().missed().keySet());
         Generation before = latest.put(generation.id(), generation);
         if (generation.intent().kind() == Intent.Kind.DEPLOY
                 && generation.phase() == Progress.Phase.COMPLETE
@@ -412,10 +407,6 @@ final class DeploymentSimulation {
             observer.admitted(member, head);
         }
         if (member.inWave.isEmpty() || strategy.batch() == 0 || resumed.contains(head.id())) {
-            return;
-        }
-        // The quorums of a driver and its successor intersect only if both count the same targets.
-        if (counted.get(head.id()).values().stream().distinct().count() > 1) {
             return;
         }
         List<String> givenUp = latest.get(head.id()).progress().failures().stream()

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class DeploymentSimulationTest {
-    private static final int[] SEEDS = Cases.seeds("banyan.deployments", 7_500);
+    private static final int[] SEEDS = Cases.seeds("banyan.deployments", 10_000);
 
     private static Strategy strategy(int canary, int batch) {
         return new Strategy(
