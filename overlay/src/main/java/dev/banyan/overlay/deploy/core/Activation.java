@@ -3,7 +3,9 @@ package dev.banyan.overlay.deploy.core;
 import dev.banyan.tree.protocol.TreeProtocol;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Takes a member through the steps of one activation: drain, switch and hook, health gate, and return to service. Part of {@link Follower}. */
@@ -29,6 +31,7 @@ final class Activation {
 
     final Installed target;
 
+    private final Optional<Content> drainedBy;
     private final Intent intent;
     private final Follower.Programs programs;
     private final HealthMonitor health;
@@ -40,13 +43,16 @@ final class Activation {
     private @Nullable HealthGate gate;
     private Follower.Result result = Follower.Result.OK;
 
+    /** @param drainedBy the version that has taken the member out of service, and that returns it unless the target has a hook for that */
     Activation(
             Installed target,
+            Optional<Content> drainedBy,
             Intent intent,
             Follower.Programs programs,
             HealthMonitor health,
             Follower.Actions actions) {
         this.target = target;
+        this.drainedBy = drainedBy;
         this.intent = intent;
         this.programs = programs;
         this.health = health;
@@ -108,9 +114,12 @@ final class Activation {
     }
 
     private void passed(long nowNanos) {
-        if (programs.has(Follower.Program.AFTER_HEALTHY, target.content())) {
+        Optional<Content> returning = Stream.concat(Stream.of(target.content()), drainedBy.stream())
+                .filter(version -> programs.has(Follower.Program.AFTER_HEALTHY, version))
+                .findFirst();
+        if (returning.isPresent()) {
             enter(nowNanos, Step.RETURNING);
-            actions.run(Follower.Program.AFTER_HEALTHY, target, intent);
+            actions.run(Follower.Program.AFTER_HEALTHY, target.of(returning.get()), intent);
         } else {
             enter(nowNanos, Step.ENDED);
         }

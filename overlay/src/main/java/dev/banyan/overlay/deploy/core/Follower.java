@@ -329,7 +329,13 @@ public final class Follower {
                 .installed()
                 .filter(last -> ledger().live().isPresent())
                 .stream()
-                .flatMap(last -> Stream.concat(Stream.of(last.content()), last.sent().stream()));
+                .flatMap(last -> Stream.of(
+                        Optional.of(last.content()),
+                        last.sent(),
+                        switcher.drainedBy()
+                                .filter(version ->
+                                        !version.application().hooks().isEmpty())))
+                .flatMap(Optional::stream);
         return Stream.concat(own, Stream.ofNullable(goal).flatMap(Goal::needed))
                 .distinct()
                 .toList();

@@ -69,6 +69,11 @@ public record Installed(
         return new Installed(content, token, generation, run, result, cause, lines, sent, previous, rollback);
     }
 
+    /** The same activation, for a hook of another version. */
+    Installed of(Content other) {
+        return new Installed(other, token, generation, run, outcome, detail, output, sent, previous, rollback);
+    }
+
     Installed confirmed(Goal goal) {
         return new Installed(
                 content, goal.token(), goal.head().id(), run, outcome, detail, output, sent, previous, rollback);

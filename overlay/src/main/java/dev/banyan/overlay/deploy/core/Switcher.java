@@ -44,6 +44,9 @@ final class Switcher {
     /** The activation under the current token that has failed before its switch. */
     private Optional<Installed> refused = Optional.empty();
 
+    /** The last version whose hook has drained the member, until an activation succeeds. */
+    private Optional<Content> drainedBy;
+
     /** The last goal; null before the first. */
     private @Nullable Goal goal;
 
@@ -57,6 +60,9 @@ final class Switcher {
         this.wiring = wiring;
         this.staging = wiring.staging();
         this.installed = stored;
+        this.drainedBy = stored.filter(last -> last.outcome() != Installed.Outcome.HEALTHY)
+                .map(Installed::content)
+                .filter(version -> wiring.programs().has(Follower.Program.BEFORE_SWITCH, version));
         this.health = new HealthMonitor(wiring.programs(), wiring.actions(), () -> installed);
         this.permit = new PermitClient(wiring.actions()::permit);
         this.retryNanos = nowNanos + FIRST_RETRY_NANOS;
@@ -64,6 +70,10 @@ final class Switcher {
 
     Optional<Installed> installed() {
         return installed;
+    }
+
+    Optional<Content> drainedBy() {
+        return drainedBy;
     }
 
     Optional<Installed> refused() {
@@ -109,6 +119,7 @@ final class Switcher {
 
     void forget() {
         installed = Optional.empty();
+        drainedBy = Optional.empty();
         health.reset();
     }
 
@@ -160,6 +171,7 @@ final class Switcher {
                         isHealthy ? Installed.Outcome.HEALTHY : Installed.Outcome.FAILED,
                         result.failure(),
                         result.output()));
+        drainedBy = drainedBy.filter(any -> !isHealthy);
         if (isHealthy && refused.isEmpty()) {
             permit.release();
         } else {
@@ -371,6 +383,7 @@ final class Switcher {
                 && !(next.rollback() && (isDown() || to.head().isImmediate()));
         refused = Optional.empty();
         if (drains) {
+            drainedBy = Optional.of(content);
             before.filter(last -> last.outcome() == Installed.Outcome.HEALTHY)
                     .ifPresent(last -> save(last.drained(next.sent())));
             begin(next, to.head()).drain(nowNanos);
@@ -389,7 +402,7 @@ final class Switcher {
     }
 
     private Activation begin(Installed next, Generation head) {
-        activation = new Activation(next, head.intent(), wiring.programs(), health, wiring.actions());
+        activation = new Activation(next, drainedBy, head.intent(), wiring.programs(), health, wiring.actions());
         return activation;
     }
 }

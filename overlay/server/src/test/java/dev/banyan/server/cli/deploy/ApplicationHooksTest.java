@@ -101,6 +101,21 @@ class ApplicationHooksTest {
     }
 
     @Test
+    void aMemberThatAFailedVersionHasDrainedReturnsToService() throws IOException {
+        Path build = cluster.build("app-drain", "1");
+        deploy(build, "app-drain", "hooks.activate = " + log("old")).succeeds();
+
+        Run failed = deploy(
+                build,
+                "app-drain",
+                "hooks { before-switch = %s, activate = \"exit 1\", after-healthy = %s }"
+                        .formatted(log("drain"), log("return")));
+
+        assertThat(failed.exitCode()).isEqualTo(1);
+        assertThat(logged("app-drain")).containsExactly("old", "drain", "old", "return");
+    }
+
+    @Test
     void aVersionThatChangesOnlyAHookReplacesAModifiedCopy() throws IOException {
         Path build = cluster.build("app-i", "1");
         deploy(build, "app-i", "hooks.activate = \"echo 9 >version\"").succeeds();
