@@ -97,16 +97,12 @@ public final class Main implements Runnable {
                         .with("join", JoinCommand.class)
                         .with("access", AccessCommand.class)
                         .with("login", LoginCommand.class)
-                        .with("logout", LogoutCommand.class)
                         .with("node", NodeCommand.class)
                         .with("revoke", RevokeCommand.class)
                         .with("reload", ReloadCommand.class)
                         .with("limits", LimitsCommand.class)
                         .with("leave", LeaveCommand.class)
-                        .with("reset-edges", ResetEdgesCommand.class)
-                        .with("ca", CaCommand.class)
-                        .with("completion", CompletionCommand.class)
-                        .with("version", VersionCommand.class),
+                        .with("ca", CaCommand.class),
                 new CommandGroup("Distribute files")
                         .with("send", SendCommand.class)
                         .with("receive", ReceiveCommand.class)
@@ -134,7 +130,12 @@ public final class Main implements Runnable {
                         .with("why", WhyCommand.class)
                         .with("journal", JournalCommand.class)
                         .with("doctor", DoctorCommand.class)
-                        .with("console", ConsoleCommand.class));
+                        .with("console", ConsoleCommand.class),
+                new CommandGroup(CommandGroup.OTHER)
+                        .with("logout", LogoutCommand.class)
+                        .with("reset-edges", ResetEdgesCommand.class)
+                        .with("completion", CompletionCommand.class)
+                        .with("version", VersionCommand.class));
     }
 
     /** Runs the command and exits with its code. */
@@ -172,7 +173,8 @@ public final class Main implements Runnable {
     public static List<CommandGroup> groups() {
         List<CommandGroup> all = new ArrayList<>(GROUPS);
         for (CommandProvider provider : ServiceLoader.load(CommandProvider.class)) {
-            all.add(provider.commands());
+            // The rarely used commands stay last.
+            all.add(all.size() - 1, provider.commands());
         }
         return all;
     }

@@ -7,6 +7,7 @@ import dev.banyan.server.Main;
 import dev.banyan.server.cli.Console.Features;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.RecordedConsole;
+import dev.banyan.server.cli.help.CommandGroup;
 import dev.banyan.server.cli.help.CommandHelp;
 import dev.banyan.server.cli.help.ManualPage;
 import java.nio.charset.StandardCharsets;
@@ -46,6 +47,10 @@ class HelpTest {
         assertThat(lines.get(0)).startsWith("Usage: banyan ").endsWith(" COMMAND");
         List<String> expected = new ArrayList<>();
         Main.groups().forEach(group -> {
+            if (group.heading().equals(CommandGroup.OTHER)) {
+                expected.add("Other commands: logout, reset-edges, completion, version");
+                return;
+            }
             expected.add(group.heading() + ":");
             group.commands()
                     .keySet()

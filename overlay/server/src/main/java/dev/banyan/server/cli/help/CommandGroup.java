@@ -11,6 +11,9 @@ import java.util.Map;
  *     the annotations of all classes would slow down every command.
  */
 public record CommandGroup(String heading, Map<String, Class<?>> commands) {
+    /** The heading of the rarely used commands, which the overview only names, so that it fits a screen. */
+    public static final String OTHER = "Other commands";
+
     public CommandGroup {
         commands = Collections.unmodifiableMap(new LinkedHashMap<>(commands));
     }

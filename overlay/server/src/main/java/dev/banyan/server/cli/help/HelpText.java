@@ -52,6 +52,13 @@ public final class HelpText implements IHelpSectionRenderer {
         lines.addAll(Wrapping.paragraph(root.summary(), width));
         int termWidth = termWidth(index(root.subcommands()));
         for (CommandGroup group : groups) {
+            if (group.heading().equals(CommandGroup.OTHER)) {
+                lines.addAll(Wrapping.paragraph(
+                        group.heading() + ": "
+                                + String.join(", ", group.commands().keySet()),
+                        width));
+                continue;
+            }
             lines.add(heading(group.heading()));
             lines.addAll(table(
                     index(group.commands().keySet().stream()

@@ -24,9 +24,7 @@ import picocli.CommandLine.Parameters;
             "Store an access token for remote commands.",
             "Reads the output of 'banyan access create' from a prompt or from stdin, has the node verify it, and stores it in ~/.config/banyan/login.json. Commands use it unless BANYAN_TOKEN or --node is given, or a node is set up on this machine."
         },
-        footer = {
-            "banyan login < token.txt",
-            "banyan login --print | docker login deploy.example.com:7443 -u ci --password-stdin"
+        footer = {"banyan login < token.txt", "banyan login --print | docker login deploy-1:7443 -u ci --password-stdin"
         })
 public final class LoginCommand implements Runnable {
     private static final int TOKEN_BYTES_MAX = 64 * 1024;
