@@ -13,8 +13,6 @@ import java.time.Instant;
  * @param selector the conditions that targets meet; empty for all members
  * @param author the node that executed the command
  * @param created by the author's clock
- * @param subject the {@link Requester#subject} for whom the author executed the command; empty for a local command
- * @param job the {@link Requester#job}; empty if there is none
  */
 public record DeploymentGeneration(
         long number,
@@ -26,21 +24,4 @@ public record DeploymentGeneration(
         String selector,
         String author,
         Instant created,
-        String message,
-        String subject,
-        String job) {
-    /** Creates the entry of a local command. */
-    public DeploymentGeneration(
-            long number,
-            String id,
-            String action,
-            DeploymentState state,
-            String version,
-            String stableVersion,
-            String selector,
-            String author,
-            Instant created,
-            String message) {
-        this(number, id, action, state, version, stableVersion, selector, author, created, message, "", "");
-    }
-}
+        String message) {}

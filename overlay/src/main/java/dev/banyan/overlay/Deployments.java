@@ -2,6 +2,7 @@ package dev.banyan.overlay;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -101,6 +102,16 @@ public interface Deployments {
      * @throws OverlayException if the name has never been deployed
      */
     List<DeploymentGeneration> history(String name);
+
+    /**
+     * Returns the clients of those generations in the {@link #history} that were requested with {@link #onBehalfOf}, by {@link DeploymentGeneration#id}.
+     * Only their subjects and jobs are recorded.
+     *
+     * @throws OverlayException if the name has never been deployed
+     */
+    default Map<String, Requester> requesters(String name) {
+        return Map.of();
+    }
 
     /** Returns whether this node, or one that it follows, has deployed the name and not removed it. */
     boolean isDeployed(String name);

@@ -11,11 +11,13 @@ import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.RollbackOptions;
 import dev.banyan.overlay.Savings;
 import dev.banyan.overlay.Selector;
+import dev.banyan.overlay.deploy.core.Attribution;
 import dev.banyan.overlay.deploy.core.CommandRefusedException;
 import dev.banyan.overlay.deploy.core.Commands;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.overlay.deploy.core.Generation;
+import dev.banyan.overlay.deploy.core.Intent;
 import dev.banyan.overlay.deploy.core.Ledger;
 import dev.banyan.overlay.deploy.core.Migration;
 import dev.banyan.overlay.group.Callbacks;
@@ -31,6 +33,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The public interface to a group's deployments. Thread-safe.
@@ -246,6 +249,20 @@ record DeploymentsView(
     @Override
     public List<DeploymentGeneration> history(String name) {
         return StatusView.history(queries.ledger(shown(name)));
+    }
+
+    @Override
+    public Map<String, Requester> requesters(String name) {
+        return queries.ledger(shown(name)).generations().stream()
+                .map(Generation::intent)
+                .filter(intent -> !intent.attribution().equals(Attribution.NONE))
+                .collect(Collectors.toUnmodifiableMap(
+                        Intent::id,
+                        intent -> new Requester(
+                                intent.attribution().subject(),
+                                intent.attribution().job(),
+                                "",
+                                Optional.empty())));
     }
 
     @Override

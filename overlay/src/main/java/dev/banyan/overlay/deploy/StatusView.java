@@ -116,9 +116,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 generation.selector(),
                 intent.author(),
                 Instant.ofEpochMilli(intent.createdMillis()),
-                intent.message(),
-                intent.attribution().subject(),
-                intent.attribution().job());
+                intent.message());
     }
 
     private static String action(Intent intent) {

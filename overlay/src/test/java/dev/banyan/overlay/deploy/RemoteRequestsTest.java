@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.banyan.overlay.Await;
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.DeploymentBusyException;
-import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.OutsideLimitException;
@@ -94,10 +93,10 @@ class RemoteRequestsTest {
         DeploymentStatus status = finish(client("7").deploy(build("1"), "first", PLAIN));
 
         assertThat(status.members()).extracting(DeploymentStatus.Member::name).containsExactly("web");
-        assertThat(local.history("first"))
-                .singleElement()
-                .extracting(DeploymentGeneration::subject, DeploymentGeneration::job, DeploymentGeneration::selector)
-                .containsExactly("ci", "job 7", "role=web");
+        assertThat(status.generation().selector()).isEqualTo("role=web");
+        assertThat(local.requesters("first").get(status.generation().id()))
+                .extracting(Requester::subject, Requester::job)
+                .containsExactly("ci", "job 7");
         assertThat(finish(client().deploy(build("2"), "first", PLAIN.withAllMembers()))
                         .generation()
                         .selector())

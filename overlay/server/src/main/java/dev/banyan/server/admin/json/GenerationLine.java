@@ -1,15 +1,19 @@
 package dev.banyan.server.admin.json;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.banyan.overlay.DeploymentGeneration;
+import dev.banyan.overlay.Requester;
 import java.time.temporal.ChronoUnit;
-import java.util.Objects;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * One command in the history of a deployment; see {@link DeploymentGeneration}.
  *
  * @param state a {@link dev.banyan.overlay.DeploymentState}
  * @param created ISO 8601 in UTC
- * @param subject of a remote client; empty for a local command
+ * @param subject of a remote client; only in a history, like {@code job}
  */
 public record GenerationLine(
         long number,
@@ -22,15 +26,26 @@ public record GenerationLine(
         String author,
         String created,
         String message,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         String subject,
+
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         String job) {
-    /** A node of an earlier release omits the subject and the job. */
-    public GenerationLine {
-        subject = Objects.requireNonNullElse(subject, "");
-        job = Objects.requireNonNullElse(job, "");
+    /** The line of a status, which names no client. */
+    public static GenerationLine of(DeploymentGeneration generation) {
+        return of(generation, null);
     }
 
-    public static GenerationLine of(DeploymentGeneration generation) {
+    /** The lines of a history, with the clients from {@link dev.banyan.overlay.Deployments#requesters}. */
+    public static List<GenerationLine> history(
+            List<DeploymentGeneration> generations, Map<String, Requester> requesters) {
+        return generations.stream()
+                .map(one -> of(one, requesters.get(one.id())))
+                .toList();
+    }
+
+    private static GenerationLine of(DeploymentGeneration generation, @Nullable Requester client) {
         return new GenerationLine(
                 generation.number(),
                 generation.id(),
@@ -42,7 +57,7 @@ public record GenerationLine(
                 generation.author(),
                 generation.created().truncatedTo(ChronoUnit.SECONDS).toString(),
                 generation.message(),
-                generation.subject(),
-                generation.job());
+                client == null ? null : client.subject(),
+                client == null ? null : client.job());
     }
 }

@@ -92,9 +92,7 @@ final class DeploymentRoutes extends AllDirectives {
                 new DeploymentHistory(
                         name,
                         deployments.isDeployed(name),
-                        deployments.history(name).stream()
-                                .map(GenerationLine::of)
-                                .toList())));
+                        GenerationLine.history(deployments.history(name), deployments.requesters(name)))));
     }
 
     Route deploy(Deployments view, byte[] body) {

@@ -72,7 +72,7 @@ final class RemoteDeployments extends AllDirectives {
         return json(new DeploymentHistory(
                 name,
                 view.isDeployed(name),
-                coveredHistory(request, view).stream().map(GenerationLine::of).toList()));
+                GenerationLine.history(coveredHistory(request, view), view.requesters(name))));
     }
 
     private static List<DeploymentGeneration> coveredHistory(RemoteRequest request, Deployments view) {

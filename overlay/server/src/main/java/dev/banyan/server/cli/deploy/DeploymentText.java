@@ -235,12 +235,10 @@ final class DeploymentText {
                         one.action(),
                         version(one.version()),
                         word(one.state()),
-                        one.subject().isEmpty() ? one.author() : one.subject(),
+                        Objects.requireNonNullElse(one.subject(), one.author()),
                         one.created(),
                         one.selector(),
-                        Stream.of(one.message(), one.job())
-                                .filter(text -> !text.isEmpty())
-                                .collect(Collectors.joining(" ")))));
+                        one.job() == null ? one.message() : (one.message() + " " + one.job()).strip())));
         return table;
     }
 

@@ -51,11 +51,15 @@ public final class CommandHelp {
         spec.options().stream()
                 .filter(OptionSpec::required)
                 .forEach(option -> words.add(option.longestName() + value(option)));
-        spec.positionalParameters().forEach(parameter -> words.add(usage(parameter)));
+        visibleParameters().forEach(parameter -> words.add(usage(parameter)));
         if (!spec.subcommands().isEmpty()) {
             words.add(runsWithoutSubcommand() ? "[COMMAND]" : "COMMAND");
         }
         return String.join(" ", words);
+    }
+
+    private Stream<PositionalParamSpec> visibleParameters() {
+        return spec.positionalParameters().stream().filter(parameter -> !parameter.hidden());
     }
 
     private boolean runsWithoutSubcommand() {
@@ -88,7 +92,7 @@ public final class CommandHelp {
     }
 
     public List<Entry> arguments() {
-        return spec.positionalParameters().stream()
+        return visibleParameters()
                 .map(parameter -> entry(parameter.paramLabel(), parameter))
                 .toList();
     }
