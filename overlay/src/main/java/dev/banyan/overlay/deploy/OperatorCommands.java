@@ -218,7 +218,7 @@ final class OperatorCommands {
                 () -> call.bounded(inheritance.selector(!call.limit().isEmpty())));
         return survey(key, selector).thenApply(survey -> {
             requireTurn.run();
-            requireSupport(key, options, survey);
+            requireSupport(key, options, inheritance.strategy(), survey);
             context.records()
                     .requireRoomFor(context.host().group(), key, context.host().earlierMembers());
             Commands commands = commands(key, survey);
@@ -228,9 +228,9 @@ final class OperatorCommands {
         });
     }
 
-    private void requireSupport(DeploymentKey key, DeployOptions options, Survey survey) {
+    private void requireSupport(DeploymentKey key, DeployOptions options, Strategy strategy, Survey survey) {
         requireFormat2(!key.environment().isEmpty(), "--environment", survey);
-        requireFormat2(!options.bake().isZero(), "--bake", survey);
+        requireFormat2(!strategy.bake().isZero(), "--bake", survey);
         requireFormat2(!options.unshared().isEmpty(), "--unshare", survey);
         requireFormat2(
                 context.records().reusesRecord(context.host().group(), key),
