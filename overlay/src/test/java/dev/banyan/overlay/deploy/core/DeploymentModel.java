@@ -53,6 +53,9 @@ final class DeploymentModel {
         /** The environments that have given it each version. */
         final Map<String, Set<Environment>> received = new TreeMap<>();
 
+        /** The environments whose stable version it already ran when they selected it, so that it did not switch. */
+        final Map<String, Set<Environment>> confirmed = new TreeMap<>();
+
         final Map<String, Environment> offered = new TreeMap<>();
 
         /** The last environment that has selected it alone. */
@@ -274,6 +277,11 @@ final class DeploymentModel {
             }
             if (isSelected && !member.current.isEmpty()) {
                 adopted.add(member);
+                if (member.current.equals(history.stable(member))) {
+                    known.confirmed
+                            .computeIfAbsent(member.current, any -> new LinkedHashSet<>())
+                            .add(this);
+                }
             }
             known.followed = isSelected ? Optional.of(this) : known.followed;
             // The member need not have switched for the withdrawn deployment, if it already ran that version.
@@ -287,7 +295,8 @@ final class DeploymentModel {
                     permit(known, stable);
                 } else if (gave(member)) {
                     known.received.forEach((version, givers) -> {
-                        if (!givers.equals(Set.of(this))) {
+                        if (!givers.equals(Set.of(this))
+                                || !Set.of(this).containsAll(known.confirmed.getOrDefault(version, Set.of()))) {
                             permit(known, version);
                         }
                     });

@@ -318,8 +318,8 @@ class ImagePushTest {
                         .at("/images/0/selector")
                         .asText())
                 .isEmpty();
-        push("ci", "other:1", "1", "--where", "role=web").succeeds();
-        push("ci", "strict:4,other:2", "4").fails("different members");
+        push("ci", "strict-b:1", "1", "--where", "role=web").succeeds();
+        push("ci", "strict:4,strict-b:2", "4").fails("different members");
     }
 
     @Test
