@@ -113,6 +113,16 @@ public interface Deployments {
         return Map.of();
     }
 
+    /**
+     * Returns the hooks and images of the versions in the {@link #history}, by {@link DeploymentGeneration#version} or
+     * {@link DeploymentGeneration#stableVersion}. Versions that have neither are omitted.
+     *
+     * @throws OverlayException if the name has never been deployed
+     */
+    default Map<String, DeployedApplication> applications(String name) {
+        return Map.of();
+    }
+
     /** Returns whether this node, or one that it follows, has deployed the name and not removed it. */
     boolean isDeployed(String name);
 

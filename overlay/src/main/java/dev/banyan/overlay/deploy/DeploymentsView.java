@@ -1,6 +1,7 @@
 package dev.banyan.overlay.deploy;
 
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DeployedApplication;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.DeploymentStatus;
@@ -263,6 +264,11 @@ record DeploymentsView(
                                 intent.attribution().job(),
                                 "",
                                 Optional.empty())));
+    }
+
+    @Override
+    public Map<String, DeployedApplication> applications(String name) {
+        return StatusView.applications(queries.ledger(shown(name)));
     }
 
     @Override

@@ -1,8 +1,11 @@
 package dev.banyan.overlay.deploy;
 
+import dev.banyan.overlay.DeployHook;
+import dev.banyan.overlay.DeployedApplication;
 import dev.banyan.overlay.DeploymentGeneration;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.deploy.core.Application;
 import dev.banyan.overlay.deploy.core.Content;
 import dev.banyan.overlay.deploy.core.Generation;
 import dev.banyan.overlay.deploy.core.Intent;
@@ -17,8 +20,11 @@ import dev.banyan.tree.config.Durations;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Converts a ledger and a survey to the types of the API.
@@ -102,6 +108,21 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
                 .toList();
     }
 
+    static Map<String, DeployedApplication> applications(Ledger ledger) {
+        return ledger.generations().stream()
+                .flatMap(one -> Stream.concat(Stream.of(one.intent().desired()), one.lastStable().stream()))
+                .filter(Content::hasApplication)
+                .collect(Collectors.toUnmodifiableMap(
+                        Content::version, content -> application(content.application()), (first, same) -> first));
+    }
+
+    private static DeployedApplication application(Application application) {
+        return new DeployedApplication(
+                application.hooks().entrySet().stream()
+                        .collect(Collectors.toMap(hook -> DeployHook.ofKey(hook.getKey()), Map.Entry::getValue)),
+                application.images().stream().map(Application.Image::toString).toList());
+    }
+
     private static DeploymentGeneration generation(Generation generation, DeploymentState state) {
         Intent intent = generation.intent();
         return new DeploymentGeneration(
@@ -154,8 +175,7 @@ record StatusView(DeploymentKey key, Ledger ledger, Generation head, Survey surv
         Migration migration = progress.migration();
         String failed = progress.failures().stream()
                 .findFirst()
-                .map(first -> first.member() + ": " + first.detail()
-                        + (first.output().isEmpty() ? "" : ": " + ProgramOutput.inOneLine(first.output())))
+                .map(first -> first.member() + ": " + ProgramOutput.after(first.detail(), first.output()))
                 .orElse("");
         return switch (generation.phase()) {
             case UNREACHABLE ->

@@ -15,6 +15,12 @@ public final class ProgramOutput {
         return lines.stream().dropWhile(line -> !line.equals(LOG_HEADING)).toList();
     }
 
+    /** Appends the lines of the failed program to the description of its failure, if it has printed any. */
+    public static String after(String failure, List<String> lines) {
+        String output = inOneLine(lines);
+        return output.isEmpty() ? failure : failure + ": " + output;
+    }
+
     /** Joins the lines of the failed program, because the last one is often only advice, and the cause precedes it. */
     public static String inOneLine(List<String> lines) {
         return lines.stream()

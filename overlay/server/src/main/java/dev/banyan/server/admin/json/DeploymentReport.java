@@ -1,12 +1,19 @@
 package dev.banyan.server.admin.json;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.banyan.overlay.DeployedApplication;
+import dev.banyan.overlay.DeploymentGeneration;
+import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
+import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.Savings;
 import java.util.EnumMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param counts the number of members in each state, in the order of the states
  * @param environment empty for the default environment
  * @param savings what the members saved when they received the version; only in the status of one deployment that has succeeded
+ * @param hooks of the version that the members are to run, by their keys in the project file; only in the status of one deployment, like {@code images}
  */
 public record DeploymentReport(
         String name,
@@ -30,10 +38,14 @@ public record DeploymentReport(
         List<DeploymentStatus.Failure> failures,
         List<String> notes,
         String environment,
-        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings) {
+        @JsonInclude(JsonInclude.Include.NON_NULL) @Nullable Savings savings,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) Map<String, List<String>> hooks,
+        @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> images) {
     public DeploymentReport {
         // Absent in the responses of earlier releases.
         environment = Objects.requireNonNullElse(environment, "");
+        hooks = Objects.requireNonNullElse(hooks, Map.of());
+        images = Objects.requireNonNullElse(images, List.of());
     }
 
     /** One member; see {@link DeploymentStatus.Member}. */
@@ -56,17 +68,30 @@ public record DeploymentReport(
     }
 
     public static DeploymentReport of(DeploymentStatus status) {
-        return of(status, null);
+        return of(status, null, Map.of(), Map.of());
     }
 
-    public static DeploymentReport of(DeploymentStatus status, @Nullable Savings savings) {
+    /** With the results of {@link Deployments#requesters} and {@link Deployments#applications}. */
+    public static DeploymentReport of(
+            DeploymentStatus status,
+            @Nullable Savings savings,
+            Map<String, Requester> requesters,
+            Map<String, DeployedApplication> applications) {
+        DeploymentGeneration generation = status.generation();
+        boolean isReverted =
+                generation.state() == DeploymentState.ROLLING_BACK || generation.state() == DeploymentState.ROLLED_BACK;
+        DeployedApplication application = applications.getOrDefault(
+                isReverted ? generation.stableVersion() : generation.version(),
+                new DeployedApplication(Map.of(), List.of()));
+        Map<String, List<String>> hooks = new LinkedHashMap<>();
+        new TreeMap<>(application.hooks()).forEach((hook, command) -> hooks.put(hook.key(), command));
         Map<DeploymentStatus.MemberState, Integer> counts = new EnumMap<>(DeploymentStatus.MemberState.class);
         for (DeploymentStatus.MemberState state : DeploymentStatus.MemberState.values()) {
             counts.put(state, status.count(state));
         }
         return new DeploymentReport(
                 status.plainName(),
-                GenerationLine.of(status.generation()),
+                GenerationLine.of(generation, requesters.get(generation.id())),
                 status.reason(),
                 status.driver(),
                 status.finished(),
@@ -78,7 +103,9 @@ public record DeploymentReport(
                 status.failures(),
                 status.notes(),
                 status.environment(),
-                savings);
+                savings,
+                hooks,
+                application.images());
     }
 
     /** The number of members in a state. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param state a {@link dev.banyan.overlay.DeploymentState}
  * @param created ISO 8601 in UTC
- * @param subject of a remote client; only in a history, like {@code job}
+ * @param subject of a remote client; only in a history and in the status of one deployment, like {@code job}
  */
 public record GenerationLine(
         long number,
@@ -32,11 +32,6 @@ public record GenerationLine(
 
         @JsonInclude(JsonInclude.Include.NON_EMPTY) @Nullable
         String job) {
-    /** The line of a status, which names no client. */
-    public static GenerationLine of(DeploymentGeneration generation) {
-        return of(generation, null);
-    }
-
     /** The lines of a history, with the clients from {@link dev.banyan.overlay.Deployments#requesters}. */
     public static List<GenerationLine> history(
             List<DeploymentGeneration> generations, Map<String, Requester> requesters) {
@@ -45,7 +40,7 @@ public record GenerationLine(
                 .toList();
     }
 
-    private static GenerationLine of(DeploymentGeneration generation, @Nullable Requester client) {
+    static GenerationLine of(DeploymentGeneration generation, @Nullable Requester client) {
         return new GenerationLine(
                 generation.number(),
                 generation.id(),

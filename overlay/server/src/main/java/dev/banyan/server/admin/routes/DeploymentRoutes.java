@@ -1,9 +1,12 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.DeployOptions;
+import dev.banyan.overlay.DeployedApplication;
 import dev.banyan.overlay.DeploymentState;
 import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.Requester;
+import dev.banyan.overlay.deploy.core.Environments;
 import dev.banyan.server.admin.AdminBackend;
 import dev.banyan.server.admin.OptionalSavings;
 import dev.banyan.server.admin.json.DeploymentEnvironments;
@@ -67,16 +70,22 @@ final class DeploymentRoutes extends AllDirectives {
         return Optional.ofNullable(parameters.get(GENERATION))
                 .map(ids -> deployments.status(name, ids.get(0)))
                 .orElseGet(() -> deployments.status(name))
-                .thenCompose(status -> withSavings(deployments, status));
+                .thenCompose(status -> detailed(deployments, status));
     }
 
-    static CompletionStage<DeploymentReport> withSavings(Deployments deployments, DeploymentStatus status) {
-        DeploymentReport plain = DeploymentReport.of(status);
+    static CompletionStage<DeploymentReport> detailed(Deployments deployments, DeploymentStatus status) {
+        Deployments own = deployments.environment(Environments.text(status.environment()));
+        Map<String, Requester> requesters = own.requesters(status.plainName());
+        Map<String, DeployedApplication> applications = own.applications(status.plainName());
+        DeploymentReport plain = DeploymentReport.of(status, null, requesters, applications);
         if (!status.finished() || status.generation().state() != DeploymentState.SUCCEEDED) {
             return CompletableFuture.completedStage(plain);
         }
         return OptionalSavings.orElse(
-                deployments.savings(status).thenApply(savings -> DeploymentReport.of(status, savings)), plain);
+                deployments
+                        .savings(status)
+                        .thenApply(savings -> DeploymentReport.of(status, savings, requesters, applications)),
+                plain);
     }
 
     Route environments(String name) {

@@ -61,7 +61,7 @@ final class RemoteDeployments extends AllDirectives {
                 status.thenCompose(found -> {
                     caller.requireEnvironment(found.environment());
                     caller.requireCovered(name, found.generation().selector());
-                    return DeploymentRoutes.withSavings(view, found);
+                    return DeploymentRoutes.detailed(view, found);
                 }),
                 this::json);
     }

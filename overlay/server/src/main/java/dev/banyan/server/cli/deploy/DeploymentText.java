@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Formats deployments. The details of one fit on a screen, however many members it has. */
 final class DeploymentText {
@@ -102,11 +103,7 @@ final class DeploymentText {
     static String cause(Member member) {
         return member.state() == MemberState.BEHIND
                 ? "it has not received the record"
-                : cause(member.detail(), member.output());
-    }
-
-    static String cause(String detail, List<String> output) {
-        return detail + (output.isEmpty() ? "" : ": " + ProgramOutput.inOneLine(output));
+                : ProgramOutput.after(member.detail(), member.output());
     }
 
     /** The number of members in each state, such as "3 current, 1 offline". */
@@ -176,7 +173,10 @@ final class DeploymentText {
         if (!report.driver().equals(generation.author())) {
             rows.add(List.of("driver", report.driver() + ", which has taken over from " + generation.author()));
         }
+        rows.add(List.of("client", joined(generation.subject(), generation.job())));
         rows.add(List.of("message", generation.message()));
+        rows.add(List.of("hooks", String.join(", ", report.hooks().keySet())));
+        report.images().forEach(image -> rows.add(List.of("image", image)));
         SavingsText.of(report.savings()).ifPresent(text -> rows.add(List.of("transfer", text)));
         rows.add(List.of("where", generation.selector()));
         rows.add(List.of("waves", report.wave() == 0 ? "" : waves(report)));
@@ -201,6 +201,12 @@ final class DeploymentText {
                 .findFirst()
                 .ifPresent(lines::addAll);
         return lines;
+    }
+
+    private static String joined(@Nullable String first, @Nullable String second) {
+        return Stream.of(first, second)
+                .filter(text -> text != null && !text.isEmpty())
+                .collect(Collectors.joining(" "));
     }
 
     private static List<String> log(String member, List<String> output) {
@@ -238,7 +244,7 @@ final class DeploymentText {
                         Objects.requireNonNullElse(one.subject(), one.author()),
                         one.created(),
                         one.selector(),
-                        one.job() == null ? one.message() : (one.message() + " " + one.job()).strip())));
+                        joined(one.message(), one.job()))));
         return table;
     }
 

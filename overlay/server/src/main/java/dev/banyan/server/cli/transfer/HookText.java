@@ -9,14 +9,13 @@ final class HookText {
 
     /** As in {@code succeeded}, {@code running} or {@code exit code 1: no such service}. */
     static String of(HookLine hook) {
-        String output = ProgramOutput.inOneLine(hook.output());
         return switch (hook.state()) {
             case "RUNNING" -> "running";
             case "WORKED" -> "succeeded";
             default ->
                 hook.exitCode() == null
-                        ? output
-                        : "exit code " + hook.exitCode() + (output.isEmpty() ? "" : ": " + output);
+                        ? ProgramOutput.inOneLine(hook.output())
+                        : ProgramOutput.after("exit code " + hook.exitCode(), hook.output());
         };
     }
 }
