@@ -24,12 +24,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /** Connects the uploads of the remote port to a node's transfers and images. Thread-safe. */
-record NodeUploads(GroupMember group, NodeTransfers transfers, NodeImages images, UploadLimits limits)
+record NodeUploads(
+        GroupMember group, NodeTransfers transfers, NodeImages images, UploadLimits limits, List<String> addresses)
         implements UploadCommands.Node {
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(30);
 
     /** Accepts uploads until the node ends. */
-    static UploadCommands start(OverlayNode node, NodeAdmin backend, UploadLimits limits) {
+    static UploadCommands start(OverlayNode node, NodeAdmin backend, UploadLimits limits, List<String> addresses) {
         GroupMember group = node.member(node.settings().mainGroup());
         UploadStore store = new UploadStore(
                 node.settings().stateDirectory().orElseThrow(),
@@ -50,7 +51,7 @@ record NodeUploads(GroupMember group, NodeTransfers transfers, NodeImages images
         return new UploadCommands(
                 store,
                 group.deploymentService().uploads(),
-                new NodeUploads(group, backend.transfers(), backend.images(), limits),
+                new NodeUploads(group, backend.transfers(), backend.images(), limits, addresses),
                 ListenerThreads.POOL);
     }
 
@@ -72,6 +73,6 @@ record NodeUploads(GroupMember group, NodeTransfers transfers, NodeImages images
     @Override
     public PushReport push(
             InputStream archive, long bytes, ImageRequest request, String limit, Consumer<String> authorise) {
-        return images.push(archive, bytes, limits.bytesMax(), request, limit, authorise);
+        return images.push(archive, bytes, limits.bytesMax(), addresses, request, limit, authorise);
     }
 }

@@ -76,7 +76,7 @@ final class RemotePort {
                         new IssuerKeys(node.origins()::origin, node.origins().blocking(), InstantSource.system()),
                         InstantSource.system()),
                 new AuditLog(directory),
-                NodeUploads.start(node, backend, new UploadLimits(settings.uploadBytesMax())),
+                NodeUploads.start(node, backend, new UploadLimits(settings.uploadBytesMax()), settings.addresses()),
                 this::features);
     }
 

@@ -30,8 +30,10 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
      * @param directory receives the layouts; on the file system of the files
      * @param only the name or label of the image to push; empty for all
      * @param tags replace the names in the archive, unless there are none
+     * @param addresses see {@link PushedName#onPort}; empty for a local push
      */
-    static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags) throws IOException {
+    static ImageArchive of(ArchiveFiles files, Path directory, String only, List<String> tags, List<String> addresses)
+            throws IOException {
         Set<String> notes = new LinkedHashSet<>();
         List<ListedImage> listed = new OciLayout(files).images(notes::add);
         if (listed.isEmpty()) {
@@ -44,7 +46,7 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         Map<String, String> digests = new HashMap<>();
         List<ImageCommands.Source> sources = new ArrayList<>();
         for (Map.Entry<PushedName, ListedImage> tag :
-                named(chosen(listed, only), tags).entrySet()) {
+                named(chosen(listed, only), tags, addresses).entrySet()) {
             String digest = digests.get(tag.getValue().id());
             if (digest == null) {
                 VerifiedImage image = tag.getValue().reader().read();
@@ -87,7 +89,8 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         }
     }
 
-    private static Map<PushedName, ListedImage> named(List<ListedImage> images, List<String> tags) throws IOException {
+    private static Map<PushedName, ListedImage> named(
+            List<ListedImage> images, List<String> tags, List<String> addresses) throws IOException {
         boolean isSingle = images.stream().map(ListedImage::id).distinct().count() == 1;
         if (!tags.isEmpty() && !isSingle) {
             throw new IOException(
@@ -96,7 +99,9 @@ record ImageArchive(List<ImageCommands.Source> sources, List<String> notes) {
         Map<PushedName, ListedImage> named = new LinkedHashMap<>();
         for (ListedImage image : images) {
             for (String name : tags.isEmpty() ? image.names() : tags) {
-                if (!named.computeIfAbsent(tag(name), absent -> image).id().equals(image.id())) {
+                if (!named.computeIfAbsent(tag(name).onPort(addresses), absent -> image)
+                        .id()
+                        .equals(image.id())) {
                     throw new IOException(
                             "it has several images named " + name + "; choose one with --image, such as " + image.id());
                 }

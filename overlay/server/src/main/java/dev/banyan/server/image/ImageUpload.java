@@ -14,6 +14,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -74,7 +75,11 @@ final class ImageUpload implements ImageBackend.Upload {
         try {
             Path archive = archive();
             long bytes = Files.size(archive);
-            return finish(Files.newInputStream(archive, StandardOpenOption.DELETE_ON_CLOSE), bytes, Long.MAX_VALUE);
+            return finish(
+                    Files.newInputStream(archive, StandardOpenOption.DELETE_ON_CLOSE),
+                    bytes,
+                    Long.MAX_VALUE,
+                    List.of());
         } catch (IOException e) {
             throw new OverlayException("the node cannot read the archive in " + directory + ": " + e.getMessage(), e);
         } finally {
@@ -86,8 +91,10 @@ final class ImageUpload implements ImageBackend.Upload {
      * As {@link #finish()}, for an archive that is stored elsewhere. Closes the stream.
      *
      * @param unpackedBytesMax the limit of its uncompressed size
+     * @param addresses of the remote port that has received it
      */
-    synchronized PushReport finish(InputStream archive, long archiveBytes, long unpackedBytesMax) {
+    synchronized PushReport finish(
+            InputStream archive, long archiveBytes, long unpackedBytesMax, List<String> addresses) {
         try {
             ArchiveFiles files;
             try (archive) {
@@ -97,7 +104,7 @@ final class ImageUpload implements ImageBackend.Upload {
                 files = ArchiveFiles.read(archive, directory, Math.min(roomBytes, unpackedBytesMax));
             }
             room().close();
-            return push.apply(ImageArchive.of(files, directory, request.image(), request.tags()));
+            return push.apply(ImageArchive.of(files, directory, request.image(), request.tags(), addresses));
         } catch (IOException e) {
             // It may quote the archive.
             String cause = String.valueOf(e.getMessage()).replaceAll("\\p{Cc}", " ");

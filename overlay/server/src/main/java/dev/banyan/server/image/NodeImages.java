@@ -61,6 +61,7 @@ public final class NodeImages implements ImageBackend {
      * Pushes a remote client's archive that is already on this node. Blocks.
      *
      * @param unpackedBytesMax the limit of its uncompressed size
+     * @param addresses of the remote port, which are removed from the images' names
      * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
      * @param permit as in {@link #upload(ImageRequest, Consumer)}
      */
@@ -68,10 +69,11 @@ public final class NodeImages implements ImageBackend {
             InputStream archive,
             long bytes,
             long unpackedBytesMax,
+            List<String> addresses,
             ImageRequest request,
             String limit,
             Consumer<String> permit) {
-        return newUpload(request, Optional.of(limit), permit).finish(archive, bytes, unpackedBytesMax);
+        return newUpload(request, Optional.of(limit), permit).finish(archive, bytes, unpackedBytesMax, addresses);
     }
 
     private ImageUpload newUpload(ImageRequest request, Optional<String> limit, Consumer<String> permit) {

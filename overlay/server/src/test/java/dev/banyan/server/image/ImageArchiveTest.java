@@ -38,7 +38,8 @@ class ImageArchiveTest {
                 ArchiveFiles.read(new ByteArrayInputStream(tar), Files.createDirectory(work), BYTES_MAX),
                 work,
                 only,
-                List.of(tags));
+                List.of(tags),
+                List.of());
     }
 
     private ImageArchive read(TestArchive archive) throws IOException {

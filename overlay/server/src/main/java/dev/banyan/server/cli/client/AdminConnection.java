@@ -2,6 +2,7 @@ package dev.banyan.server.cli.client;
 
 import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Json;
+import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
 import java.net.http.WebSocket;
 import java.nio.file.Path;
@@ -27,6 +28,11 @@ abstract class AdminConnection {
     }
 
     private record EmptyBody() {}
+
+    /** The name under which this node knows an image; see {@link PushedName#onPort}. */
+    PushedName imageName(PushedName typed) {
+        return typed;
+    }
 
     <T> T get(String target, Class<T> type) {
         return call(target, null, type);

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.apache.commons.compress.archivers.tar.TarArchiveEntry;
 import org.apache.commons.compress.archivers.tar.TarArchiveInputStream;
@@ -21,18 +22,19 @@ final class ArchiveRepositories {
     private ArchiveRepositories() {}
 
     /** @param tags those of the command; empty to use the names in the archive */
-    static List<String> of(SourceContent archive, List<String> tags) {
+    static List<String> of(SourceContent archive, List<String> tags, UnaryOperator<PushedName> onNode) {
         return (tags.isEmpty() ? namesIn(archive) : tags)
                 .stream()
-                        .flatMap(ArchiveRepositories::repository)
+                        .flatMap(ArchiveRepositories::parsed)
+                        .map(name -> onNode.apply(name).repository())
                         .distinct()
                         .limit(UploadDescription.NAMES_MAX)
                         .toList();
     }
 
-    private static Stream<String> repository(String name) {
+    private static Stream<PushedName> parsed(String name) {
         try {
-            return Stream.of(PushedName.parse(name).repository());
+            return Stream.of(PushedName.parse(name));
         } catch (IllegalArgumentException e) {
             return Stream.empty();
         }

@@ -8,6 +8,7 @@ import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.admin.request.DeployRequest;
 import dev.banyan.server.admin.request.PromoteRequest;
+import dev.banyan.server.mirror.pushed.PushedName;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.file.Path;
@@ -73,7 +74,7 @@ public final class DeploymentClient {
     /** Prepares a deployment. The path must be absolute. A remote node receives the content as an upload. */
     public Rollout deployment(Path file, String name, DeployOptions options) {
         if (isRemote()) {
-            return new UploadedRollout(connection.remote().orElseThrow(), query(), file, name, options);
+            return new UploadedRollout(connection.remote().orElseThrow(), query(), file, name, withImageNames(options));
         }
         return posting(
                 "/v1/deploy",
@@ -82,11 +83,22 @@ public final class DeploymentClient {
     }
 
     /** Prepares a promotion to this client's environment. */
-    public Rollout promotion(String name, String from, Optional<String> version, DeployOptions options) {
+    public Rollout promotion(String name, String from, Optional<String> version, DeployOptions given) {
+        DeployOptions options = withImageNames(given);
         return posting(
                 path(name) + "/promote",
                 PromoteRequest.of(from, version, options, false),
                 PromoteRequest.of(from, version, options, true));
+    }
+
+    private DeployOptions withImageNames(DeployOptions options) {
+        return options.images()
+                .filter(names -> isRemote())
+                .map(names -> options.withImages(names.stream()
+                        .map(name ->
+                                connection.imageName(PushedName.parse(name)).toString())
+                        .toList()))
+                .orElse(options);
     }
 
     /** Whether the node is remote, so that failed requests have already been repeated. */

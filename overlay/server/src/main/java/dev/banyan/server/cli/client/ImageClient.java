@@ -6,6 +6,7 @@ import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.request.PushUploadRequest;
 import dev.banyan.server.admin.request.RemoveImageRequest;
 import dev.banyan.server.cli.Json;
+import dev.banyan.server.mirror.pushed.PushedName;
 import dev.banyan.server.upload.UploadDescription;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -74,7 +75,7 @@ public final class ImageClient {
         return new Uploader(connection.remote().orElseThrow(), UploadDescription.Purpose.PUSH, "", name)
                 .execute(
                         () -> UploadSource.archive(name, archive),
-                        content -> ArchiveRepositories.of(content, request.tags()),
+                        content -> ArchiveRepositories.of(content, request.tags(), this::name),
                         "/v1/images/push",
                         body,
                         PushReport.class);
@@ -106,6 +107,11 @@ public final class ImageClient {
             throw new IOException(report.error());
         }
         return report.pushed();
+    }
+
+    /** The name under which the node knows an image. */
+    public PushedName name(PushedName typed) {
+        return connection.imageName(typed);
     }
 
     public List<ImageLine> list() {

@@ -6,11 +6,13 @@ import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.Json;
 import dev.banyan.server.cli.Waiting;
+import dev.banyan.server.mirror.pushed.PushedName;
 import dev.banyan.server.upload.UploadException;
 import java.io.IOException;
 import java.net.HttpURLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -48,6 +50,7 @@ final class RemoteConnection extends AdminConnection {
 
     private final RemoteTransport transport;
     private final RetryPolicy retries;
+    private final List<String> addresses;
     private final String tokenSource;
     private final Console console;
 
@@ -61,6 +64,7 @@ final class RemoteConnection extends AdminConnection {
             }
         });
         this.retries = new RetryPolicy(System::nanoTime, Waiting::pause, notes);
+        this.addresses = token.addresses();
         this.tokenSource = tokenSource;
         this.console = console;
     }
@@ -68,6 +72,11 @@ final class RemoteConnection extends AdminConnection {
     @Override
     Optional<RemoteConnection> remote() {
         return Optional.of(this);
+    }
+
+    @Override
+    PushedName imageName(PushedName typed) {
+        return typed.onPort(addresses);
     }
 
     RetryPolicy retries() {

@@ -12,6 +12,7 @@ import dev.banyan.server.upload.ChunkIndex;
 import dev.banyan.server.upload.UploadDescription.Purpose;
 import dev.banyan.server.upload.UploadException;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Locale;
@@ -79,8 +80,7 @@ final class Uploader {
             for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
                 try {
                     String id = upload(description, source.content(), index);
-                    return connection.readDeferred(
-                            unlessLost(connection.post(path + query, request.apply(id), requestKey)), type);
+                    return result(unlessLost(connection.post(path + query, request.apply(id), requestKey)), type);
                 } catch (UploadLostException e) {
                     connection
                             .console()
@@ -90,15 +90,32 @@ final class Uploader {
             throw new CommandFailedException("the node at " + connection.address() + " has lost the upload "
                     + ATTEMPTS_MAX + " times; check in its log whether it keeps restarting");
         } catch (IOException | IllegalArgumentException e) {
-            // The scanner words its errors for a node.
-            throw new CommandFailedException(String.valueOf(e.getMessage()).replace(", who runs this node,", ""), e);
+            // The scanner words its errors for a node that sends.
+            throw new CommandFailedException(
+                    String.valueOf(e.getMessage())
+                            .replace(", who runs this node,", "")
+                            .replaceFirst("^cannot send ", "cannot " + verb() + " "),
+                    e);
         }
+    }
+
+    /** The node calls an archive "it", because only the client knows its name. */
+    private <T> T result(PlainHttp.Response response, Class<T> type) {
+        String error = RemoteConnection.Failure.in(response).error();
+        if (purpose == Purpose.PUSH && error != null && response.status() != HttpURLConnection.HTTP_UNAUTHORIZED) {
+            throw new CommandFailedException("cannot push " + label + ": " + error);
+        }
+        return connection.readDeferred(response, type);
+    }
+
+    private String verb() {
+        return purpose.name().toLowerCase(Locale.ROOT);
     }
 
     private UploadRequest describe(UploadSource source, List<String> names, ChunkIndex index) {
         FileMetadata metadata = source.content().metadata();
         return new UploadRequest(
-                purpose.name().toLowerCase(Locale.ROOT),
+                verb(),
                 names,
                 index.bytes(),
                 Optional.of(source.manifestBytes()),

@@ -8,6 +8,7 @@ import dev.banyan.server.cli.client.ImageClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.mirror.pushed.PushedName;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -51,8 +52,10 @@ public final class ImageCommand {
                     String repository,
             @Option(names = "--json", description = "Print a JSON array.") boolean json,
             @Mixin NodeOptions node) {
-        String only = repository == null ? "" : parse(repository).repository();
-        List<ImageLine> images = node.localOrRemoteClient(console).images().list().stream()
+        Optional<PushedName> typed = Optional.ofNullable(repository).map(this::parse);
+        ImageClient client = node.localOrRemoteClient(console).images();
+        String only = typed.map(name -> client.name(name).repository()).orElse("");
+        List<ImageLine> images = client.list().stream()
                 .filter(image -> only.isEmpty() || image.repository().equals(only))
                 .toList();
         if (json) {
@@ -75,8 +78,9 @@ public final class ImageCommand {
             @Parameters(paramLabel = "IMAGE", description = "NAME:TAG or NAME@DIGEST.") String image,
             @Option(names = "--json", description = "Print a JSON object.") boolean json,
             @Mixin NodeOptions node) {
-        PushedName name = parse(image);
+        PushedName typed = parse(image);
         ImageClient client = node.localOrRemoteClient(console).images();
+        PushedName name = client.name(typed);
         ImageLine found = client.list().stream()
                 .filter(one -> one.repository().equals(name.repository())
                         && List.of(one.tag(), one.digest()).contains(name.reference()))
@@ -114,8 +118,10 @@ public final class ImageCommand {
             @Option(names = "--all-tags", description = "Remove the whole repository NAME.") boolean allTags,
             @Option(names = "--json", description = "Print the removed images as a JSON array.") boolean json,
             @Mixin NodeOptions node) {
-        parse(image);
-        List<ImageLine> removed = node.localOrRemoteClient(console).images().remove(image, allTags);
+        PushedName typed = parse(image);
+        ImageClient client = node.localOrRemoteClient(console).images();
+        PushedName name = client.name(typed);
+        List<ImageLine> removed = client.remove(name.equals(typed) ? image : name.toString(), allTags);
         if (json) {
             console.printJson(removed);
         } else {

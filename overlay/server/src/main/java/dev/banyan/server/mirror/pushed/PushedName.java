@@ -3,7 +3,9 @@ package dev.banyan.server.mirror.pushed;
 import dev.banyan.overlay.deploy.core.AuxiliaryImages;
 import dev.banyan.server.mirror.oci.ImageName;
 import dev.banyan.server.mirror.oci.RegistryPath;
+import java.util.List;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * The name of a pushed image, as it follows {@code localhost:PORT/} in a pull. The registries that Docker and podman add to a short name are left out; any
@@ -35,6 +37,21 @@ public record PushedName(String repository, String reference) {
             throw new IllegalArgumentException("'" + text + "' has no valid tag; write it as team/app:1.2");
         }
         return name;
+    }
+
+    /**
+     * The name on a remote port. Registry clients put the port's address before a name, and it is no part of the repository.
+     *
+     * @param addresses of the port, as {@code host:port}
+     */
+    public PushedName onPort(List<String> addresses) {
+        return addresses.stream()
+                .flatMap(address -> Stream.of(address, address.replaceFirst(":443$", "")))
+                .map(address -> address.replace(':', '_') + "/")
+                .filter(prefix -> repository.regionMatches(true, 0, prefix, 0, prefix.length()))
+                .findFirst()
+                .map(prefix -> new PushedName(repositoryOf(repository.substring(prefix.length())), reference))
+                .orElse(this);
     }
 
     /** The repository that a request to a node means by a name. */

@@ -61,6 +61,9 @@ import org.junit.jupiter.api.io.TempDir;
 class RemoteCommandsTest {
     private static final Duration SOON = Duration.ofSeconds(90);
     private static final int BUILD_BYTES = 1_200_000;
+    /** A further address of the port, to which no test connects. */
+    private static final String ALIAS = "deploy.test:7443";
+
     private static final String REUSED = "of which the node had";
 
     @TempDir
@@ -90,7 +93,11 @@ class RemoteCommandsTest {
     }
 
     private static void startDeployer() {
-        cluster.start("deployer", "banyan.remote.port=" + port, "banyan.remote.upload-limit=2MiB");
+        cluster.start(
+                "deployer",
+                "banyan.remote.port=" + port,
+                "banyan.remote.addresses=[\"127.0.0.1\", \"" + ALIAS + "\"]",
+                "banyan.remote.upload-limit=2MiB");
     }
 
     private static void awaitWeb() {
@@ -270,7 +277,10 @@ class RemoteCommandsTest {
         Files.writeString(linked.resolve("a"), "a");
         Files.createSymbolicLink(linked.resolve("data"), Path.of("elsewhere"));
 
-        remote("deploy", home.resolve("shop-missing")).fails("does not exist");
+        remote("deploy", home.resolve("shop-missing"))
+                .fails("cannot deploy " + home.resolve("shop-missing") + ": it does not exist");
+        remote("image", "push", Files.writeString(home.resolve("shop.tar"), "text"))
+                .fails("cannot push " + home.resolve("shop.tar") + ": it is");
         remote("deploy", Files.createDirectory(home.resolve("shop-empty"))).fails("it is empty");
         remote("deploy", linked, "--shared", "data/uploads").fails("data is a link or a file");
         remote("send", Files.write(home.resolve("shop.iso"), new byte[3 << 20])).fails("banyan.remote.upload-limit");
@@ -326,6 +336,27 @@ class RemoteCommandsTest {
 
         assertThat(json(remote("image", "list", "shop", "--json")).findValuesAsText("tag"))
                 .containsExactly("2", "1");
+    }
+
+    @Test
+    void theAddressOfThePortIsNoPartOfAnImageName() throws IOException {
+        String aliased = at("127.0.0.1:" + port, ALIAS);
+        String image = ALIAS + "/shop-tagged:1";
+        byte[] saved = TestArchive.oci(List.of(image, "shop-tagged:1"), random(13, 100))
+                .tar();
+
+        with(aliased, "image", "push", Files.write(home.resolve("saved.tar"), saved))
+                .succeeds();
+        with(aliased, "image", "status", image).succeeds();
+        with(aliased, "deploy", Files.writeString(home.resolve("shop-tagged"), "compose"), "--image", image)
+                .succeeds();
+
+        JsonNode listed = json(with(aliased, "image", "list", ALIAS + "/shop-tagged", "--json"));
+        JsonNode status = json(remote("deployments", "shop-tagged", "--json"));
+        assertThat(listed.findValuesAsText("repository")).containsExactly("shop-tagged");
+        assertThat(status.at("/images/0").asText())
+                .isEqualTo("shop-tagged@" + listed.at("/0/digest").asText());
+        assertThat(status.at("/generation/subject").asText()).isEqualTo("ci");
     }
 
     @Test
