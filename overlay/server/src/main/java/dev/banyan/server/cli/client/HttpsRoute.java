@@ -13,7 +13,10 @@ import java.net.Proxy;
 import java.net.URL;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -112,6 +115,16 @@ final class HttpsRoute {
 
     /** Describes a failure for the user. */
     static String describe(IOException failure) {
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertPathBuilderException) {
+                return "its certificate is not from a trusted CA; if it has been replaced, set SSL_CERT_FILE to its CA or"
+                        + " create a new token, and otherwise check whether a proxy intercepts TLS";
+            }
+            if (cause instanceof CertificateExpiredException || cause instanceof CertificateNotYetValidException) {
+                return "its certificate has expired or is not valid yet (" + cause.getMessage()
+                        + "); renew it, or correct the clock of this machine";
+            }
+        }
         return failure instanceof UnknownHostException
                 ? "unknown host"
                 : Objects.requireNonNullElse(failure.getMessage(), failure.toString());

@@ -143,16 +143,11 @@ public final class RolloutMonitor {
             try {
                 return client.refresh(report);
             } catch (CommandFailedException e) {
-                if (client.isRemote()) {
-                    throw new CommandFailedException(
-                            e.getMessage() + "; the rollout does not depend on this command, and 'banyan deployments "
-                                    + DeploymentText.arguments(report) + "' shows it",
-                            e);
-                }
-                if (errors == ERRORS_MAX) {
+                // A remote request has already been repeated.
+                if (client.isRemote() || errors == ERRORS_MAX) {
                     throw new CommandFailedException(
                             e.getMessage()
-                                    + "; the result is unknown, because the rollout continues when the node restarts or another deployer takes over; 'banyan deployments "
+                                    + "; the result is unknown, because the rollout continues without this command, even if the node has failed; 'banyan deployments "
                                     + DeploymentText.arguments(report) + "' on any deployer shows it",
                             e);
                 }
