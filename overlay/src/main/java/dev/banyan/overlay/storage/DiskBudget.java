@@ -390,7 +390,7 @@ public final class DiskBudget {
                 : entries.stream()
                         .limit(NAMED_MAX)
                         .map(entry -> (entry.kind() + " " + entry.name()).strip() + " " + text(entry.bytes()))
-                        .collect(Collectors.joining(", ", "; Banyan uses " + text(total) + " (", ")"));
+                        .collect(Collectors.joining(", ", NoSpaceException.USAGE + text(total) + " (", ")"));
     }
 
     private static String text(long bytes) {

@@ -2,6 +2,7 @@ package dev.banyan.overlay.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -79,6 +80,20 @@ class DiskBudgetTest {
                         .require(1))
                 .hasMessageContainingAll("disk full: small needs 1 bytes", "reserve 1.2 EB", "Banyan uses 2.1 MB");
         assertThat(cached).exists();
+    }
+
+    @Test
+    void aRefusalCanBePassedOnWithoutTheNamesOfOtherContent() throws IOException {
+        add(StorageKind.VERSION, "shop", true);
+        String message = catchThrowable(() ->
+                        budget(0, MIB).claim(directory.resolve("new"), "big").require(MIB))
+                .getMessage();
+        String start = "disk full: big needs 1.0 MB, but banyan.storage.limit is 1.0 MB";
+        String cutOff = message.substring(0, message.indexOf("shop") + 3);
+
+        assertThat(NoSpaceException.withoutUsage(message)).isEqualTo(start + "; see 'banyan store usage'");
+        assertThat(NoSpaceException.withoutUsage("[\"" + cutOff + "\\\"x\",\"next\"]"))
+                .isEqualTo("[\"" + start + "\",\"next\"]");
     }
 
     @Test

@@ -23,15 +23,16 @@ public interface ImageBackend {
 
     /** Prepares a push. */
     default Upload upload(ImageRequest request) {
-        return upload(request, repository -> {});
+        return upload(request, Long.MAX_VALUE, repository -> {});
     }
 
     /**
      * Prepares a push whose repositories must be permitted.
      *
+     * @param unpackedBytesMax the limit of the archive's uncompressed size
      * @param permit receives each repository before anything is recorded, and throws to refuse the push
      */
-    Upload upload(ImageRequest request, Consumer<String> permit);
+    Upload upload(ImageRequest request, long unpackedBytesMax, Consumer<String> permit);
 
     /** By repository, the newest first. */
     List<ImageLine> list();
@@ -39,6 +40,10 @@ public interface ImageBackend {
     /** Asks the members about the push with this ID. With {@code byDigest}, a tag that has moved is no failure. */
     CompletionStage<PushReport> status(String push, boolean byDigest);
 
-    /** Removes a tag, a digest or all tags of a repository, and returns what was removed. */
-    CompletionStage<List<ImageLine>> remove(String image, boolean allTags);
+    /**
+     * Removes a tag, a digest or all tags of a repository, and returns what was removed.
+     *
+     * @param limit only pushes within this selector are removed; empty for all
+     */
+    CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String limit);
 }

@@ -27,13 +27,20 @@ final class ImageUpload implements ImageBackend.Upload {
 
     private final Path directory;
     private final ImageRequest request;
+    private final long unpackedBytesMax;
     private final DiskBudget budget;
     private @Nullable Claim room;
     private final Function<ImageArchive, PushReport> push;
     private boolean isClosed;
 
     /** @param push blocks until it no longer needs the layouts */
-    ImageUpload(Path directory, ImageRequest request, DiskBudget budget, Function<ImageArchive, PushReport> push) {
+    ImageUpload(
+            Path directory,
+            ImageRequest request,
+            long unpackedBytesMax,
+            DiskBudget budget,
+            Function<ImageArchive, PushReport> push) {
+        this.unpackedBytesMax = unpackedBytesMax;
         this.budget = budget;
         this.directory = directory;
         this.request = request;
@@ -75,11 +82,7 @@ final class ImageUpload implements ImageBackend.Upload {
         try {
             Path archive = archive();
             long bytes = Files.size(archive);
-            return finish(
-                    Files.newInputStream(archive, StandardOpenOption.DELETE_ON_CLOSE),
-                    bytes,
-                    Long.MAX_VALUE,
-                    List.of());
+            return finish(Files.newInputStream(archive, StandardOpenOption.DELETE_ON_CLOSE), bytes, List.of());
         } catch (IOException e) {
             throw new OverlayException("the node cannot read the archive in " + directory + ": " + e.getMessage(), e);
         } finally {
@@ -90,11 +93,9 @@ final class ImageUpload implements ImageBackend.Upload {
     /**
      * As {@link #finish()}, for an archive that is stored elsewhere. Closes the stream.
      *
-     * @param unpackedBytesMax the limit of its uncompressed size
      * @param addresses of the remote port that has received it
      */
-    synchronized PushReport finish(
-            InputStream archive, long archiveBytes, long unpackedBytesMax, List<String> addresses) {
+    synchronized PushReport finish(InputStream archive, long archiveBytes, List<String> addresses) {
         try {
             ArchiveFiles files;
             try (archive) {

@@ -53,8 +53,8 @@ public final class NodeImages implements ImageBackend {
     }
 
     @Override
-    public Upload upload(ImageRequest request, Consumer<String> permit) {
-        return newUpload(request, Optional.empty(), permit);
+    public Upload upload(ImageRequest request, long unpackedBytesMax, Consumer<String> permit) {
+        return newUpload(request, unpackedBytesMax, Optional.empty(), permit);
     }
 
     /**
@@ -63,7 +63,7 @@ public final class NodeImages implements ImageBackend {
      * @param unpackedBytesMax the limit of its uncompressed size
      * @param addresses of the remote port, which are removed from the images' names
      * @param limit the selector of the client, within which an omitted one is inherited; empty for all members
-     * @param permit as in {@link #upload(ImageRequest, Consumer)}
+     * @param permit as in {@link #upload(ImageRequest, long, Consumer)}
      */
     public PushReport push(
             InputStream archive,
@@ -73,32 +73,34 @@ public final class NodeImages implements ImageBackend {
             ImageRequest request,
             String limit,
             Consumer<String> permit) {
-        return newUpload(request, Optional.of(limit), permit).finish(archive, bytes, unpackedBytesMax, addresses);
+        return newUpload(request, unpackedBytesMax, Optional.of(limit), permit).finish(archive, bytes, addresses);
     }
 
-    private ImageUpload newUpload(ImageRequest request, Optional<String> limit, Consumer<String> permit) {
-        return new ImageUpload(uploads.resolve(UUID.randomUUID().toString()), request, budget, archive -> {
-            archive.sources().forEach(source -> permit.accept(source.repository()));
-            boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
-            String selector = omitsSelector
-                    ? limit.map(within -> commands.inheritedSelector(archive.sources(), within))
-                            .orElseGet(() -> commands.defaultSelector(archive.sources()))
-                    : request.selector();
-            ImageCommands.Options options =
-                    new ImageCommands.Options(selector, request.keep(), request.pin(), request.maxFailures());
-            ImageCommands.Result result =
-                    commands.push(archive.sources(), options).join();
-            List<String> notes = new ArrayList<>(archive.notes());
-            if (omitsSelector && !selector.equals(limit.orElse(""))) {
-                notes.add("using the selector of the last push: --where " + selector);
-            }
-            result.previous()
-                    .forEach(previous -> result.added().stream()
-                            .filter(image -> image.overrides(previous))
-                            .forEach(image -> comparison(previous, image, result.repeated(), omitsSelector)
-                                    .ifPresent(notes::add)));
-            return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
-        });
+    private ImageUpload newUpload(
+            ImageRequest request, long unpackedBytesMax, Optional<String> limit, Consumer<String> permit) {
+        return new ImageUpload(
+                uploads.resolve(UUID.randomUUID().toString()), request, unpackedBytesMax, budget, archive -> {
+                    archive.sources().forEach(source -> permit.accept(source.repository()));
+                    boolean omitsSelector = request.selector().isEmpty() && !request.allMembers();
+                    String selector = omitsSelector
+                            ? limit.map(within -> commands.inheritedSelector(archive.sources(), within))
+                                    .orElseGet(() -> commands.defaultSelector(archive.sources()))
+                            : request.selector();
+                    ImageCommands.Options options =
+                            new ImageCommands.Options(selector, request.keep(), request.pin(), request.maxFailures());
+                    ImageCommands.Result result =
+                            commands.push(archive.sources(), options).join();
+                    List<String> notes = new ArrayList<>(archive.notes());
+                    if (omitsSelector && !selector.equals(limit.orElse(""))) {
+                        notes.add("using the selector of the last push: --where " + selector);
+                    }
+                    result.previous()
+                            .forEach(previous -> result.added().stream()
+                                    .filter(image -> image.overrides(previous))
+                                    .forEach(image -> comparison(previous, image, result.repeated(), omitsSelector)
+                                            .ifPresent(notes::add)));
+                    return new PushReport(lines(result.added()), lines(result.expired()), notes, List.of(), null);
+                });
     }
 
     /** Returns a note if a push widens its tag to all members, or repeats an earlier push. */
@@ -160,11 +162,11 @@ public final class NodeImages implements ImageBackend {
     }
 
     @Override
-    public CompletionStage<List<ImageLine>> remove(String image, boolean allTags) {
+    public CompletionStage<List<ImageLine>> remove(String image, boolean allTags, String limit) {
         try {
             PushedName name = PushedName.parse(image);
             ImageCatalog before = commands.catalog();
-            return commands.remove(name.repository(), allTags ? "" : name.reference())
+            return commands.remove(name.repository(), allTags ? "" : name.reference(), limit)
                     .thenApply(removed -> lines(removed, before));
         } catch (IllegalArgumentException e) {
             throw new OverlayException(String.valueOf(e.getMessage()), e);

@@ -111,7 +111,7 @@ final class Delivery {
                         .map(member -> member.name() + " ("
                                 + (member.detail().isEmpty()
                                         ? member.state().toLowerCase(Locale.ROOT)
-                                        : member.detail())
+                                        : NoSpaceException.withoutUsage(member.detail()))
                                 + ")")
                         .toList(),
                 NAMES_MAX);

@@ -71,6 +71,11 @@ public final class ChunkIndex {
         return Base64.getEncoder().encodeToString(entries);
     }
 
+    /** Identifies the content. */
+    String digest() {
+        return Sha256.hex(entries);
+    }
+
     /** The size of the content. */
     public long bytes() {
         return bytes;

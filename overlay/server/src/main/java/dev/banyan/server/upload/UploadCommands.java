@@ -63,6 +63,7 @@ public final class UploadCommands {
     private final Executor blocking;
     private final RequestResults<SendReport> sends = new RequestResults<>();
     private final RequestResults<PushReport> pushes = new RequestResults<>();
+    private final SentContent sent = new SentContent();
 
     public UploadCommands(UploadStore store, UploadedDeployments deployments, Node node, Executor blocking) {
         this.store = store;
@@ -71,8 +72,9 @@ public final class UploadCommands {
         this.blocking = blocking;
     }
 
+    /** An upload can hold chunks of anything within its grant, so a grant that replaces that one must not inherit it. */
     private static Upload.Owner owner(Caller caller) {
-        return new Upload.Owner(caller.grant().name(), caller.subject());
+        return new Upload.Owner(caller.grant().name(), caller.grant().id() + " " + caller.subject());
     }
 
     /** The verb that an upload needs for its names. */
@@ -104,7 +106,7 @@ public final class UploadCommands {
             // names of the family.
             case SEND ->
                 caller.can(Verb.SEND, VersionedName.family(name))
-                        ? Stream.of(() -> node.lastSent(name))
+                        ? Stream.of(() -> sent.openFor(caller, () -> node.lastSent(name)))
                         : Stream.empty();
         };
     }
@@ -180,11 +182,11 @@ public final class UploadCommands {
         return sends.once(owner(caller), requestKey, () -> {
             Upload upload = get(caller, id, Purpose.SEND);
             authorise.accept(upload.description().label());
-            return CompletableFuture.supplyAsync(() -> send(upload, options), blocking);
+            return CompletableFuture.supplyAsync(() -> send(caller, upload, options), blocking);
         });
     }
 
-    private SendReport send(Upload upload, SendOptions options) {
+    private SendReport send(Caller caller, Upload upload, SendOptions options) {
         UploadDescription description = upload.description();
         Upload.Content content = upload.open();
         try {
@@ -199,6 +201,7 @@ public final class UploadCommands {
                             .header());
             SendReport report = node.send(description.label(), content, directory, description.notes(), options);
             if (!options.rehearsal()) {
+                sent.add(caller, description.index());
                 store.remove(upload);
             }
             return report;

@@ -3,6 +3,7 @@ package dev.banyan.server.upload;
 import dev.banyan.overlay.bulk.transfer.DirectoryHeader;
 import dev.banyan.overlay.bulk.transfer.FileMetadata;
 import dev.banyan.overlay.bulk.transfer.TransferHeader;
+import dev.banyan.overlay.digest.Sha256;
 import java.util.List;
 
 /**
@@ -53,6 +54,12 @@ public record UploadDescription(
         if (notes.stream().mapToLong(note -> note.length() + 1L).sum() > NOTES_CHARS_MAX) {
             throw new IllegalArgumentException("the notes of an upload exceed " + NOTES_CHARS_MAX + " characters");
         }
+    }
+
+    /** Identifies the content and its use. The notes do not count. */
+    public String digest() {
+        return Sha256.hex(List.of(purpose, names, index.digest(), manifestBytes, singleFile, metadata)
+                .toString());
     }
 
     /** Describes the content in messages. */

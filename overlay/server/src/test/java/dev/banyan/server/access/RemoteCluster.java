@@ -50,12 +50,16 @@ final class RemoteCluster implements AutoCloseable {
         this.nodes = new TokenCluster(root);
         Files.writeString(
                 Files.createDirectories(nodes.directory("issuer")).resolve("node.conf"),
-                "banyan { link.port = %d, control.port = %d, remote.port = %d }\n"
+                "banyan { link.port = %d, control.port = %d, remote { port = %d, upload-limit = 2MiB }, storage.limit = 12MiB }\n"
                         .formatted(FreePorts.next(), FreePorts.next(), port),
                 StandardOpenOption.CREATE_NEW);
         nodes.init("--label", "role=deployer");
         nodes.join(nodes.token(), "server-1").succeeds();
-        nodes.start("server-1", "banyan.labels.role=web", "banyan.mirror.port=" + FreePorts.next());
+        nodes.start(
+                "server-1",
+                "banyan.labels.role=web",
+                "banyan.storage.limit=1536KiB",
+                "banyan.mirror.port=" + FreePorts.next());
         await().untilAsserted(() -> assertThat(parse(run("members", "--json").out()))
                 .filteredOn(member -> member.path("labelsKnown").asBoolean())
                 .hasSize(2));

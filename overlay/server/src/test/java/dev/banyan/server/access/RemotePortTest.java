@@ -4,13 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.digest.Sha256;
 import dev.banyan.server.Main;
 import dev.banyan.server.access.RemoteCluster.Response;
 import dev.banyan.server.access.RemoteSamples.Outsider;
 import dev.banyan.server.access.RemoteSamples.Sample;
 import dev.banyan.server.cli.RecordedConsole;
+import dev.banyan.server.cli.identity.TokenCluster.Run;
 import dev.banyan.server.image.TestArchive;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +25,9 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import java.util.zip.GZIPOutputStream;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -208,6 +215,200 @@ class RemotePortTest {
         }
     }
 
+    private static Run remote(String token, String... arguments) {
+        RecordedConsole job = RecordedConsole.with(Map.of(AccessToken.VARIABLE, token));
+        return new Run(Main.run(job.console(), arguments), job.out(), job.err());
+    }
+
+    /** Begins an upload of zeros whose digests are wrong, unless it is empty. */
+    private static Response beginSend(String token, String name, int chunks) {
+        return cluster.call(
+                token,
+                "POST /v1/uploads",
+                "{\"purpose\":\"send\",\"names\":[\"%s\"],\"bytes\":%d,\"chunks\":\"%s\"}"
+                        .formatted(
+                                name, chunks * 16 * 1024, Base64.getEncoder().encodeToString(new byte[chunks * 40])));
+    }
+
+    private static Response sendEmpty(String token, String name, String options, String key) {
+        String id = beginSend(token, name, 0).json().get("id").asText();
+        return cluster.call(
+                token, "POST /v1/send", "{\"upload\":\"" + id + "\"" + options + "}", "Idempotency-Key", key);
+    }
+
+    @Test
+    void aRequestKeyDoesNotConfirmAnotherRequest() throws IOException {
+        String token = cluster.grant("keyed", "--names=keyed*", WEB, ALL_VERBS);
+        cluster.deploy("keyed", "default", "1");
+        cluster.deploy("keyed", "default", "2");
+        String rollback = "POST /v1/deployments/keyed/rollback";
+
+        JsonNode first = sendEmpty(token, "keyed.a", "", "a").json().get("id");
+        assertThat(sendEmpty(token, "keyed.a", "", "a").json().get("id")).isEqualTo(first);
+        assertThat(sendEmpty(token, "keyed.c", ",\"dryRun\":true", "c").status())
+                .isEqualTo(202);
+        assertThat(cluster.call(token, rollback, "{}", "Idempotency-Key", "a").status())
+                .isEqualTo(202);
+
+        assertThat(List.of(
+                        sendEmpty(token, "keyed.b", "", "a"),
+                        sendEmpty(token, "keyed.c", "", "c"),
+                        cluster.call(token, rollback, "{\"version\":\"0123abcd\"}", "Idempotency-Key", "a")))
+                .extracting(Response::status)
+                .containsOnly(422);
+    }
+
+    @Test
+    void aFileThatWasSentToOtherMembersIsNotSearchedForChunks() throws IOException {
+        String anywhere = cluster.grant("anywhere", "--names=keys", "--all-members", "--can=send");
+        String database = cluster.grant("database", "--names=keys", "--where=role=db", "--can=send");
+        String file = Files.write(root.resolve("keys"), new byte[1_100_000]).toString();
+        cluster.run("send", file, "--where", "role=web");
+
+        await().untilAsserted(() ->
+                assertThat(remote(anywhere, "send", file, "--dry-run").err()).contains("of which the node had"));
+        assertThat(remote(database, "send", file, "--dry-run").err())
+                .contains("uploaded")
+                .doesNotContain("of which the node had");
+    }
+
+    @Test
+    void aRollbackDoesNotFetchAVersionFromOtherMembers() throws IOException {
+        String token = cluster.grant("undo", "--names=vault", "--where=role=deployer", "--can=rollback");
+        Path directory = Files.createDirectories(root.resolve("vault"));
+        Files.write(directory.resolve("key"), CONTENT);
+        cluster.run("send", directory.toString(), "--where", "role=web");
+        String version = RemoteCluster.parse(
+                        cluster.run("releases", "vault", "--json").out())
+                .findValue("version")
+                .asText();
+
+        Response response =
+                cluster.call(token, "POST /v1/releases/vault/rollback", "{\"version\":\"" + version + "\"}");
+
+        assertThat(response.body()).contains("no member of the grant has");
+    }
+
+    @Test
+    void aPromotionFromOtherMembersNeedsAGrantThatNamesItsEnvironments() throws IOException {
+        String[] terms = {"--names=books", "--where=role=db", "--can=deploy", "--environments=live,copy"};
+        String named = cluster.grant("promoter", terms);
+        String unnamed = cluster.grant("stranger", terms[0], terms[1], terms[2]);
+        cluster.deploy("books", "live", "1");
+        String request = "POST /v1/deployments/books/promote?environment=copy";
+
+        assertThat(cluster.call(unnamed, request, "{\"from\":\"live\"}").status())
+                .isEqualTo(403);
+        assertThat(cluster.call(named, request, "{\"from\":\"live\"}").body()).contains("role=db");
+    }
+
+    /** Pushes an image with one blob by digest, and returns the response to its manifest. */
+    private static Response pushByDigest(String token, String repository, String blob) {
+        String digest = Sha256.PREFIX + Sha256.hex(blob);
+        String manifest = ("{'schemaVersion':2,'mediaType':'application/vnd.oci.image.manifest.v1+json','layers':[],"
+                        + "'config':{'mediaType':'application/example','digest':'%s','size':%d}}")
+                .formatted(digest, blob.length())
+                .replace('\'', '"');
+        cluster.call(token, "POST /v2/" + repository + "/blobs/uploads/?digest=" + digest, blob);
+        return cluster.call(token, "PUT /v2/" + repository + "/manifests/sha256:" + Sha256.hex(manifest), manifest);
+    }
+
+    @Test
+    void aHiddenTagDoesNotRemoveTheImageOfOtherMembers() {
+        String owner = cluster.grant("untagged", "--names=untagged", WEB, "--can=push");
+        String other = cluster.grant("cleaner", "--names=untagged", "--where=role=db", "--can=remove");
+        String digest = pushByDigest(owner, "untagged", "{}")
+                .whole()
+                .headers()
+                .firstValue("Docker-Content-Digest")
+                .orElseThrow();
+
+        cluster.call(
+                other,
+                "POST /v1/images/remove",
+                "{\"image\":\"untagged:" + digest.replace("sha256:", "_digest-") + "\"}");
+
+        assertThat(cluster.call(owner, "GET /v1/images", "").body()).contains(digest);
+    }
+
+    @Test
+    void aFullDiskDoesNotNameItsContent() throws IOException {
+        String token = cluster.grant("large", "--names=large*", WEB, ALL_VERBS);
+        cluster.deploy("resident", "default", "1");
+        String file = Files.write(root.resolve("large"), new byte[1_900_000]).toString();
+        List<Response> uploads = Stream.of("a", "b", "c", "d", "e", "f", "g")
+                .map(name -> beginSend(token, "large." + name, 128))
+                .toList();
+        uploads.forEach(upload -> cluster.call(
+                token, "DELETE /v1/uploads/" + upload.json().path("id").asText(), ""));
+
+        Run sent = remote(token, "send", file);
+
+        assertThat(List.of(uploads.get(6).body(), sent.out() + sent.err()))
+                .allSatisfy(text -> assertThat(text).contains("disk full").doesNotContain("Banyan uses"));
+    }
+
+    @Test
+    void theUploadLimitAppliesToWebSockets() throws IOException {
+        String token = cluster.grant("endless", "--names=endless", WEB, ALL_VERBS);
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (OutputStream out = new GZIPOutputStream(packed)) {
+            out.write(image("endless:1"));
+            out.write(new byte[3 << 20]);
+        }
+
+        for (String path : List.of("/v1/send?name=endless", "/v1/images/push")) {
+            RemoteCluster.Upload upload = cluster.upload(token, path);
+            upload.socket().sendBinary(ByteBuffer.allocate(1 << 20), true).join();
+            upload.socket().sendBinary(ByteBuffer.allocate(1 << 20), true).join();
+            upload.socket().sendBinary(ByteBuffer.allocate(1), true).join();
+            await().until(upload.result()::isDone);
+            assertThat(upload.result().join()).contains("banyan.remote.upload-limit");
+        }
+        assertThat(cluster.upload(token, "/v1/images/push")
+                        .finish(packed.toByteArray())
+                        .toString())
+                .contains("unpacks to more");
+    }
+
+    @Test
+    void oneGrantCannotOccupyAllOperations() {
+        String greedy = cluster.grant("greedy", "--names=held*", WEB, "--can=send,push");
+        String modest = cluster.grant("modest", "--names=held*", WEB, "--can=send");
+        List<RemoteCluster.Upload> open = Stream.generate(() -> cluster.upload(greedy, "/v1/images/push"))
+                .limit(16)
+                .toList();
+
+        await().untilAsserted(() ->
+                assertThat(sendEmpty(greedy, "held.a", "", "").status()).isEqualTo(429));
+        assertThat(sendEmpty(modest, "held.b", "", "").status()).isEqualTo(202);
+
+        open.forEach(upload -> upload.socket().abort());
+        await().untilAsserted(() ->
+                assertThat(sendEmpty(greedy, "held.a", "", "").status()).isEqualTo(202));
+    }
+
+    @Test
+    void aHostedIssuerNeedsAClaimThatOtherCustomersCannotHave() {
+        List<String> terms = List.of("access", "create", "hosted", "--replace", "--names=a", "--can=read", WEB);
+        Function<String, Run> create = options -> cluster.attempt(
+                Stream.concat(terms.stream(), Stream.of(options.split(" "))).toArray(String[]::new));
+
+        Stream.of(
+                        "--issuer=github --claim=ref=refs/heads/main",
+                        "--issuer=github --claim=repository=*/shop",
+                        "--issuer=github --claim=repository=acme/shop --claim=repository=acme*",
+                        "--issuer=github --claim=sub=repo:*:ref:refs/heads/main",
+                        "--issuer=github --claim=sub=environment:live",
+                        "--issuer=gitlab --claim=environment=live")
+                .forEach(options -> create.apply(options).fails("identifies your project"));
+        Stream.of(
+                        "--issuer=github --claim=repository=acme/* --claim=ref=*",
+                        "--issuer=github --claim=sub=repo:acme/shop:*",
+                        "--issuer=gitlab --claim=project_id=42")
+                .forEach(options -> create.apply(options).succeeds());
+    }
+
     @Test
     void removingAGrantEndsItsOpenUpload() {
         String token = cluster.grant("leaked", "--names=slow", WEB, "--can=send");
@@ -273,9 +474,10 @@ class RemotePortTest {
                     .json()
                     .get("token")
                     .asText();
-            JsonNode generation = cluster.call(session, "POST /v1/deployments/api/remove", "", "Banyan-Job", "forged")
+            cluster.call(session, "POST /v1/deployments/api/remove", "", "Banyan-Job", "forged");
+            JsonNode generation = cluster.call(session, "GET /v1/deployments/api/history", "")
                     .json()
-                    .get("generation");
+                    .at("/generations/0");
 
             String subject = "actions:repo:acme/shop:ref:refs/heads/main (alice)";
             String job = "https://127.0.0.1/acme/shop/actions/runs/42";

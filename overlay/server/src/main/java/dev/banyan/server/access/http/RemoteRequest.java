@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
+import java.util.function.UnaryOperator;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 
 /** A request to a {@link RemoteRoute}, as its rule and its handler see it. Thread-safe. */
@@ -47,15 +47,13 @@ public interface RemoteRequest {
     /** Lets the caller's grant follow and cancel a transfer that this request has started. */
     void started(String transferId);
 
-    /** Returns the client for {@link dev.banyan.overlay.Deployments#onBehalfOf}, with the key of this request. */
+    /** Returns the client for {@link dev.banyan.overlay.Deployments#onBehalfOf}. Throws if the request's key has been used with another body. */
     default Requester requester() {
-        Caller caller = caller();
-        return new Requester(
-                caller.subject(),
-                caller.job(),
-                http().getHeader("Idempotency-Key").map(HttpHeader::value).orElse(""),
-                caller.limit());
+        return requester(UnaryOperator.identity());
     }
+
+    /** As {@link #requester()}, for a body that can differ between repetitions. The function maps it to a text that does not. */
+    Requester requester(UnaryOperator<String> meaning);
 
     /** Returns the first value of a query parameter. */
     default Optional<String> parameter(String name) {

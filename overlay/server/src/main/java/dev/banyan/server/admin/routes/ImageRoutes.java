@@ -111,10 +111,11 @@ final class ImageRoutes extends AllDirectives {
     }
 
     Route remove(byte[] body) {
-        return remove(body, removal -> {});
+        return remove(body, "", removal -> {});
     }
 
-    Route remove(byte[] body, Consumer<CompletionStage<?>> onStart) {
+    /** @param limit as in {@link ImageBackend#remove} */
+    Route remove(byte[] body, String limit, Consumer<CompletionStage<?>> onStart) {
         RemoveImageRequest request = RequestReader.read(body, RemoveImageRequest.class);
         String image = request.image();
         boolean allTags = request.allTags();
@@ -123,7 +124,7 @@ final class ImageRoutes extends AllDirectives {
         }
         return streams.ifBelowLimit(() -> {
             CompletionStage<?> removal =
-                    backend.images().remove(image, allTags).thenApply(removed -> Map.of("images", removed));
+                    backend.images().remove(image, allTags, limit).thenApply(removed -> Map.of("images", removed));
             onStart.accept(removal);
             return withoutRequestTimeout(() -> completeWithFuture(deferred.of(removal, ErrorResponses::ofFailure)));
         });

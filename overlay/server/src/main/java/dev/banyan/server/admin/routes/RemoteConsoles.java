@@ -5,9 +5,13 @@ import dev.banyan.server.admin.console.ConsoleSessions;
 import dev.banyan.server.admin.console.ConsoleSessions.Proof;
 import dev.banyan.server.admin.console.ConsoleSessions.Scope;
 import dev.banyan.server.admin.console.SessionKey;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.StreamSupport;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.headers.Cookie;
@@ -31,9 +35,18 @@ final class RemoteConsoles {
         ConsoleSessions sessions = Optional.ofNullable(byCaller.remove(caller)).orElseGet(ConsoleSessions::new);
         byCaller.put(caller, sessions);
         if (byCaller.size() > CALLERS_MAX) {
-            byCaller.remove(byCaller.keySet().iterator().next());
+            evict();
         }
         return sessions.newCode(Scope.ALL);
+    }
+
+    /** A client can be any number of callers by stating other jobs, so the grant with the most loses its oldest. */
+    private void evict() {
+        Map<String, List<Caller>> byGrant = byCaller.keySet().stream()
+                .collect(Collectors.groupingBy(
+                        caller -> caller.grant().name(), LinkedHashMap::new, Collectors.toList()));
+        byCaller.remove(Collections.max(byGrant.values(), Comparator.comparingInt(List::size))
+                .get(0));
     }
 
     /** Empty if the code is unknown, used or too old. */

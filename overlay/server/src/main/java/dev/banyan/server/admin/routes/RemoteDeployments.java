@@ -5,6 +5,7 @@ import dev.banyan.overlay.DeploymentStatus;
 import dev.banyan.overlay.Deployments;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.server.access.Caller;
+import dev.banyan.server.access.ForbiddenException;
 import dev.banyan.server.access.Permissions;
 import dev.banyan.server.access.Verb;
 import dev.banyan.server.access.http.RemoteRequest;
@@ -17,6 +18,7 @@ import dev.banyan.server.admin.json.GenerationLine;
 import dev.banyan.server.admin.request.PromoteRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -140,10 +142,35 @@ final class RemoteDeployments extends AllDirectives {
     }
 
     /** A promotion reads its source, and may name other images. */
-    static void requireSource(RemoteRequest request) {
+    void requireSource(RemoteRequest request) {
         PromoteRequest promotion = RequestReader.read(request.body(), PromoteRequest.class);
         request.caller().requireEnvironment(promotion.from());
         request.caller().requireImages(promotion.options());
+        // A grant that lists its environments may promote between them, although each has its own members.
+        if (request.caller().hasAllEnvironments()) {
+            requireCoveredSource(request, promotion);
+        }
+    }
+
+    private void requireCoveredSource(RemoteRequest request, PromoteRequest promotion) {
+        String name = request.variable(Rule.NAME);
+        Deployments source = local.view(Map.of(Rule.ENVIRONMENT, List.of(promotion.from())));
+        if (request.caller().limit().isEmpty() || !source.isDeployed(name)) {
+            return;
+        }
+        List<DeploymentGeneration> history = source.history(name);
+        boolean isCovered = request.caller().covers(history.get(0).selector())
+                && promotion.version().stream()
+                        .map(digits -> digits.strip().toLowerCase(Locale.ROOT))
+                        .allMatch(digits -> history.stream()
+                                .filter(generation -> generation.version().startsWith(digits))
+                                .anyMatch(generation -> request.caller().covers(generation.selector())));
+        if (!isCovered) {
+            throw new ForbiddenException(
+                    "the grant '" + request.caller().grant().name()
+                            + "' includes no such version of " + name + " in " + promotion.from()
+                            + "; to promote from other members, it must list both environments in --environments");
+        }
     }
 
     private Route json(Object report) {

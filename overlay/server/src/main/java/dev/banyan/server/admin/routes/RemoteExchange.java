@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.DeploymentBusyException;
 import dev.banyan.overlay.DeploymentPlan;
+import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.server.access.AuditEntry;
 import dev.banyan.server.access.AuditLog;
@@ -14,6 +15,7 @@ import dev.banyan.server.admin.json.DeploymentReport;
 import dev.banyan.server.admin.json.PushReport;
 import dev.banyan.server.admin.json.SendReport;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -21,8 +23,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -103,6 +107,26 @@ final class RemoteExchange implements RemoteRequest {
     }
 
     @Override
+    public Requester requester(UnaryOperator<String> meaning) {
+        Caller client = caller();
+        String key = http.getHeader("Idempotency-Key")
+                .map(HttpHeader::value)
+                .filter(given -> !given.isEmpty())
+                .map(given -> remote.keys()
+                        .bind(
+                                List.of(
+                                        client.grant().id(),
+                                        client.subject(),
+                                        http.getUri().getPathString(),
+                                        environment(),
+                                        given),
+                                body,
+                                () -> meaning.apply(new String(body, StandardCharsets.UTF_8))))
+                .orElse("");
+        return new Requester(client.subject(), client.job(), key, client.limit());
+    }
+
+    @Override
     public void hold(CompletionStage<?> end) {
         AdminRoutes.peer(http).ifPresent(peer -> gate.hold(peer, end));
     }
@@ -112,7 +136,10 @@ final class RemoteExchange implements RemoteRequest {
         synchronized (this) {
             hasLaterResult = true;
         }
+        String grant = caller().grant().name();
+        remote.operations().add(grant, 1);
         work.whenComplete((result, failure) -> {
+            remote.operations().release(grant, 1);
             if (failure == null) {
                 record(AuditEntry.OK, summary(result));
             } else {

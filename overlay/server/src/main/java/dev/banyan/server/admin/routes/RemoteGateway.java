@@ -20,6 +20,8 @@ public final class RemoteGateway {
     private final Function<ActorSystem<?>, List<RemoteRoute>> features;
     private final RemoteConsoles consoles = new RemoteConsoles();
     private final TransferOwners transfers = new TransferOwners();
+    private final RequestKeys keys = new RequestKeys();
+    private final GrantShares operations = new GrantShares(RemoteRoutes.OPERATIONS_PER_GRANT_MAX, Long.MAX_VALUE);
 
     /** @param features returns the routes that other packages add to the table; called once per server, at its first connection */
     public RemoteGateway(
@@ -63,6 +65,15 @@ public final class RemoteGateway {
 
     RemoteConsoles consoles() {
         return consoles;
+    }
+
+    RequestKeys keys() {
+        return keys;
+    }
+
+    /** The commands and WebSocket uploads in progress. */
+    GrantShares operations() {
+        return operations;
     }
 
     TransferOwners transfers() {

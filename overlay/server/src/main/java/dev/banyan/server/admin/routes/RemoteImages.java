@@ -23,8 +23,10 @@ import org.apache.pekko.http.javadsl.server.Route;
 final class RemoteImages extends AllDirectives {
     private final AdminBackend backend;
     private final ImageRoutes local;
+    private final long uploadBytesMax;
 
-    RemoteImages(AdminBackend backend, ImageRoutes local) {
+    RemoteImages(AdminBackend backend, ImageRoutes local, long uploadBytesMax) {
+        this.uploadBytesMax = uploadBytesMax;
         this.backend = backend;
         this.local = local;
     }
@@ -72,12 +74,15 @@ final class RemoteImages extends AllDirectives {
                 .orElse("");
         return local.push(
                 backend.images()
-                        .upload(given.targeting(selector), repository -> request.require(Verb.PUSH, repository)),
-                upload -> RemoteWork.supervised(request, upload),
+                        .upload(
+                                given.targeting(selector),
+                                uploadBytesMax,
+                                repository -> request.require(Verb.PUSH, repository)),
+                upload -> RemoteWork.supervised(request, uploadBytesMax, upload),
                 request::hold);
     }
 
-    /** Every push that the removal affects must be within the grant. */
+    /** Refuses a removal that would be partial, because it names pushes outside the grant too. */
     void requireRemovable(RemoteRequest request) {
         RemoveImageRequest removal = RequestReader.read(request.body(), RemoveImageRequest.class);
         PushedName name = name(removal.image());
@@ -91,7 +96,8 @@ final class RemoteImages extends AllDirectives {
     }
 
     Route remove(RemoteRequest request) {
-        return local.remove(request.body(), request::resultFrom);
+        return local.remove(
+                request.body(), request.caller().grant().permissions().selector(), request::resultFrom);
     }
 
     private static PushedName name(String image) {

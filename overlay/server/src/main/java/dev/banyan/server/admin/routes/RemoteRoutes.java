@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.admission.PortGate;
+import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.server.access.Caller;
 import dev.banyan.server.access.PlainText;
 import dev.banyan.server.access.UnauthenticatedException;
@@ -20,6 +21,8 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpMethods;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
@@ -39,6 +42,9 @@ import org.apache.pekko.util.ByteString;
 final class RemoteRoutes extends AllDirectives implements PortRoutes {
     /** Authenticated connections. Further ones are treated like unauthenticated ones, and may be closed to make room. */
     static final int CONNECTIONS_MAX = 256;
+
+    /** The commands and WebSocket uploads that one grant may have in progress. */
+    static final int OPERATIONS_PER_GRANT_MAX = 16;
 
     private static final int STREAMS_MAX = 64;
     private static final String REGISTRY = "/v2/";
@@ -87,9 +93,24 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
                 .matchAny(failure -> refuse(exchange, ErrorResponses.cause(failure)))
                 .build();
         return mapResponse(
-                exchange::responded,
+                response -> withoutOtherNames(http, exchange.responded(response)),
                 () -> handleExceptions(refusals, () -> extractRequest(same -> admit(exchange)))
                         .seal(rejections, exceptions));
+    }
+
+    /** Any report can quote a member whose disk is full. The registry serves content unchanged, and cleans its own errors. */
+    private static HttpResponse withoutOtherNames(HttpRequest http, HttpResponse response) {
+        if (isRegistry(http) || !response.entity().getContentType().equals(ContentTypes.APPLICATION_JSON)) {
+            return response;
+        }
+        // A deferred response has its whole report in one part.
+        return response.entity() instanceof HttpEntity.Strict strict
+                ? response.withEntity(ContentTypes.APPLICATION_JSON, withoutUsage(strict.getData()))
+                : response.transformEntityDataBytes(Flow.<ByteString>create().map(RemoteRoutes::withoutUsage));
+    }
+
+    private static ByteString withoutUsage(ByteString json) {
+        return ByteString.fromString(NoSpaceException.withoutUsage(json.utf8String()));
     }
 
     private RemoteExchange exchange(HttpRequest http) {
@@ -120,8 +141,21 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
                 strict -> {
                     exchange.received(strict.getData().toArray());
                     route.rule().check(exchange);
-                    return route.handler().apply(exchange);
+                    return hasRoom(exchange)
+                            ? route.handler().apply(exchange)
+                            : complete(Responses.error(
+                                    StatusCodes.TOO_MANY_REQUESTS,
+                                    "the grant has " + OPERATIONS_PER_GRANT_MAX
+                                            + " operations in progress, which is the limit; retry later"));
                 });
+    }
+
+    /** The audited routes are those that start an operation. The registry's are streamed, and have their own limit. */
+    private boolean hasRoom(RemoteExchange exchange) {
+        RemoteRoute route = exchange.route();
+        return route.rule().isOpen()
+                || route.action().isEmpty()
+                || remote.operations().hasRoom(exchange.caller().grant().name(), 1);
     }
 
     private void authenticate(RemoteExchange exchange) {

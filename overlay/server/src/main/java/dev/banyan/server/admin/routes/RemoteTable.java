@@ -41,12 +41,15 @@ final class RemoteTable {
             AdminBackend backend,
             OpenStreams streams) {
         DeferredResponses deferred = new DeferredResponses(settings, streams);
+        long uploadBytesMax = remote.settings().uploadBytesMax();
         routes.addAll(logins(new RemoteLogins(remote)));
         routes.add(members(new StateRoutes(settings, backend, streams)));
         DeploymentRoutes deployments = new DeploymentRoutes(backend, deferred, streams);
         routes.addAll(deployments(new RemoteDeployments(backend, deployments)));
-        routes.addAll(images(new RemoteImages(backend, new ImageRoutes(system, backend, deferred, streams))));
-        RemoteTransfers transfers = new RemoteTransfers(backend, new SendRoutes(backend, streams), remote.transfers());
+        routes.addAll(
+                images(new RemoteImages(backend, new ImageRoutes(system, backend, deferred, streams), uploadBytesMax)));
+        RemoteTransfers transfers =
+                new RemoteTransfers(backend, new SendRoutes(backend, streams), remote.transfers(), uploadBytesMax);
         routes.addAll(transfers(transfers));
         routes.addAll(new UploadRoutes(system, remote.uploads(), deferred).routes());
         routes.addAll(new UploadCommandRoutes(remote.uploads(), deployments, transfers).routes());
@@ -76,7 +79,7 @@ final class RemoteTable {
     }
 
     private static List<RemoteRoute> deployments(RemoteDeployments deployments) {
-        Rule promotion = Rule.deployment(DEPLOY).inEnvironment().and(RemoteDeployments::requireSource);
+        Rule promotion = Rule.deployment(DEPLOY).inEnvironment().and(deployments::requireSource);
         return List.of(
                 get("/v1/deployments", Rule.can(READ).inNamedEnvironment(), deployments::list)
                         .withParameters(ENVIRONMENT),

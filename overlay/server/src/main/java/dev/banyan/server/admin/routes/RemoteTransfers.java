@@ -16,9 +16,11 @@ import dev.banyan.server.admin.request.BadRequestException;
 import dev.banyan.server.admin.request.ReleaseRollbackRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -30,8 +32,10 @@ final class RemoteTransfers extends AllDirectives {
     private final AdminBackend backend;
     private final SendRoutes sending;
     private final TransferOwners owners;
+    private final long uploadBytesMax;
 
-    RemoteTransfers(AdminBackend backend, SendRoutes sending, TransferOwners owners) {
+    RemoteTransfers(AdminBackend backend, SendRoutes sending, TransferOwners owners, long uploadBytesMax) {
+        this.uploadBytesMax = uploadBytesMax;
         this.backend = backend;
         this.sending = sending;
         this.owners = owners;
@@ -63,6 +67,7 @@ final class RemoteTransfers extends AllDirectives {
         return sending.socket(
                 RemoteWork.supervised(
                         request,
+                        uploadBytesMax,
                         backend.transfers()
                                 .send(SendRoutes.name(request.parameters()), options)
                                 .map(report -> owned(request, report))),
@@ -138,11 +143,28 @@ final class RemoteTransfers extends AllDirectives {
                     "the grant includes no deployment of " + name
                             + " for these members; to roll back a directory from 'banyan send', name its version with --version-id");
         }
-        CompletionStage<SendReport> begun = backend.transfers()
-                .rollback(name, rollback.version(), options)
+        CompletionStage<SendReport> begun = requireHeld(
+                        request.caller(), name, rollback.version().get())
+                .thenCompose(held -> backend.transfers().rollback(name, rollback.version(), options))
                 .thenApply(report -> owned(request, report));
         request.resultFrom(begun);
         return onSuccess(begun, report -> complete(Responses.json(StatusCodes.ACCEPTED, report)));
+    }
+
+    /** Members fetch a version that they lack from any other member, which may be outside the grant. */
+    private CompletionStage<?> requireHeld(Caller caller, String name, String digits) {
+        if (caller.limit().isEmpty()) {
+            return CompletableFuture.completedStage(name);
+        }
+        return backend.transfers().releases(Optional.of(name)).thenAccept(answers -> {
+            Set<String> reached = reached(caller);
+            if (ReleasesReport.of(answers).versions().stream()
+                    .filter(version -> reached.contains(version.member()))
+                    .noneMatch(version -> version.version().startsWith(digits.toLowerCase(Locale.ROOT)))) {
+                throw new OverlayException("no member of the grant has a version of " + name + " that begins with "
+                        + BadRequestException.quoted(digits) + "; 'banyan releases " + name + "' lists the versions");
+            }
+        });
     }
 
     private Route json(Object report) {

@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.storage.NoSpaceException;
 import dev.banyan.server.access.http.RemoteRequest;
+import dev.banyan.server.upload.UploadLimits;
 import dev.banyan.tree.config.Durations;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -11,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.japi.pf.PFBuilder;
+import org.apache.pekko.stream.StreamLimitReachedException;
 import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 import org.slf4j.Logger;
@@ -44,16 +46,27 @@ final class RemoteWork {
         return failure;
     }
 
-    /** Fails the upload if it stalls, and takes the result for the audit log from its only report. */
-    static <T> Flow<ByteString, T, NotUsed> supervised(RemoteRequest request, Flow<ByteString, T, NotUsed> upload) {
+    /** Fails the upload if it stalls or exceeds its size or lifetime, and takes the result for the audit log from its only report. */
+    static <T> Flow<ByteString, T, NotUsed> supervised(
+            RemoteRequest request, long bytesMax, Flow<ByteString, T, NotUsed> upload) {
         CompletableFuture<T> result = new CompletableFuture<>();
         return Flow.<ByteString>create()
+                .completionTimeout(UploadLimits.LIFETIME)
+                .mapError(
+                        TimeoutException.class,
+                        e -> new OverlayException(
+                                "the upload has not ended within " + Durations.text(UploadLimits.LIFETIME)))
+                .limitWeighted(bytesMax, part -> (long) part.size())
+                .mapError(
+                        StreamLimitReachedException.class,
+                        e -> new OverlayException("the node accepts uploads of up to " + bytesMax + " bytes ("
+                                + UploadLimits.SETTING + ")"))
                 .idleTimeout(STALL_TIMEOUT)
                 .mapError(new PFBuilder<Throwable, Throwable>()
                         .match(
                                 TimeoutException.class,
                                 e -> new OverlayException(
-                                        "the upload has stalled for " + Durations.text(STALL_TIMEOUT), e))
+                                        "the upload has stalled for " + Durations.text(STALL_TIMEOUT)))
                         .build())
                 .via(upload)
                 .mapError(new PFBuilder<Throwable, Throwable>()

@@ -4,6 +4,7 @@ import static org.apache.pekko.http.javadsl.model.HttpMethods.POST;
 
 import dev.banyan.overlay.DeployOptions;
 import dev.banyan.overlay.Deployments;
+import dev.banyan.overlay.Requester;
 import dev.banyan.overlay.Selector;
 import dev.banyan.overlay.SendOptions;
 import dev.banyan.server.access.Verb;
@@ -60,12 +61,18 @@ final class UploadCommandRoutes {
         return RequestReader.read(request.body(), DeployUploadRequest.class);
     }
 
+    /** A repetition may name another upload of the same content. */
+    private Requester requester(RemoteRequest request, String upload) {
+        return request.requester(body -> body.replace(upload, "")
+                + uploads.get(request.caller(), upload).description().digest());
+    }
+
     private Route deploy(RemoteRequest request) {
         DeployUploadRequest body = deployment(request);
         DeployOptions options = body.options();
         // The view bounds the selector too, but only after the upload has been found.
         request.caller().bound(options.selector());
-        Deployments view = deployments.view(request.parameters()).onBehalfOf(request.requester());
+        Deployments view = deployments.view(request.parameters()).onBehalfOf(requester(request, body.upload()));
         return execute(
                 request,
                 () -> uploads.deploy(request.caller(), body.upload(), view, body.name(), options, body.dryRun()));
@@ -74,14 +81,11 @@ final class UploadCommandRoutes {
     private Route send(RemoteRequest request) {
         SendUploadRequest body = RequestReader.read(request.body(), SendUploadRequest.class);
         SendOptions options = transfers.bounded(request.caller(), body.options());
+        String key = requester(request, body.upload()).requestKey();
         return execute(
                 request,
                 () -> uploads.send(
-                                request.caller(),
-                                request.requester().requestKey(),
-                                body.upload(),
-                                options,
-                                name -> request.require(Verb.SEND, name))
+                                request.caller(), key, body.upload(), options, name -> request.require(Verb.SEND, name))
                         .thenApply(report -> {
                             request.started(report.id());
                             return report;
@@ -91,11 +95,12 @@ final class UploadCommandRoutes {
     private Route push(RemoteRequest request) {
         PushUploadRequest body = RequestReader.read(request.body(), PushUploadRequest.class);
         ImageRequest options = options(request, body);
+        String key = requester(request, body.upload()).requestKey();
         return execute(
                 request,
                 () -> uploads.push(
                         request.caller(),
-                        request.requester().requestKey(),
+                        key,
                         body.upload(),
                         options,
                         repository -> request.require(Verb.PUSH, repository)));

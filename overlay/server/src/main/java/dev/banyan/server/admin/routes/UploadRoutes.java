@@ -24,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -44,10 +43,13 @@ final class UploadRoutes extends AllDirectives {
     /** The memory of the bodies that are being received or stored. */
     private static final int BUFFERED_BYTES_MAX = 48 << 20;
 
+    /** Small bodies count as this size, because the work on each occupies a thread. */
+    private static final int RESERVED_BYTES_MIN = 1 << 20;
+
     private final ActorSystem<?> system;
     private final UploadCommands uploads;
     private final DeferredResponses deferred;
-    private final Semaphore buffers = new Semaphore(BUFFERED_BYTES_MAX);
+    private final GrantShares buffers = new GrantShares(BUFFERED_BYTES_MAX / 2, BUFFERED_BYTES_MAX);
 
     UploadRoutes(ActorSystem<?> system, UploadCommands uploads, DeferredResponses deferred) {
         this.system = system;
@@ -133,8 +135,9 @@ final class UploadRoutes extends AllDirectives {
         if (announced > bytesMax) {
             return complete(Responses.error(StatusCodes.CONTENT_TOO_LARGE, "the body exceeds " + bytesMax + " bytes"));
         }
-        int reserved = (int) announced;
-        if (!buffers.tryAcquire(reserved)) {
+        String grant = request.caller().grant().name();
+        long reserved = Math.max(announced, RESERVED_BYTES_MIN);
+        if (!buffers.tryAdd(grant, reserved)) {
             return complete(Responses.error(
                     StatusCodes.TOO_MANY_REQUESTS, "the node is receiving too many uploads at once; retry later"));
         }
@@ -147,7 +150,7 @@ final class UploadRoutes extends AllDirectives {
         // A failure of the body or of the handler's checks is thrown into the route, which answers and audits it.
         CompletableFuture<CompletionStage<?>> work = body.thenApply(handler);
         var unused = work.thenCompose(started -> started.thenApply(Object.class::cast))
-                .whenComplete((result, failure) -> buffers.release(reserved));
+                .whenComplete((result, failure) -> buffers.release(grant, reserved));
         return onSuccess(work, this::respond);
     }
 }

@@ -24,8 +24,6 @@ final class GrantOptions {
     private static final Duration LIFETIME_MAX = Duration.ofDays(3650);
     private static final Pattern NAME = Pattern.compile("[^\\p{Cntrl}]{1,255}");
     private static final Pattern ENVIRONMENT = Pattern.compile("[a-z0-9_.*-]{1,63}");
-    private static final Map<String, String> ISSUERS =
-            Map.of("github", "https://token.actions.githubusercontent.com", "gitlab", "https://gitlab.com");
 
     @Option(
             names = "--names",
@@ -159,7 +157,8 @@ final class GrantOptions {
             required.computeIfAbsent(claim.substring(0, equals), name -> new ArrayList<>())
                     .add(claim.substring(equals + 1));
         }
-        return Optional.of(
-                new OidcTrust(ISSUERS.getOrDefault(issuer, issuer), audience == null ? "banyan" : audience, required));
+        OidcTrust trust = new OidcTrust(HostedIssuer.urlOf(issuer), audience == null ? "banyan" : audience, required);
+        HostedIssuer.requireProject(trust);
+        return Optional.of(trust);
     }
 }

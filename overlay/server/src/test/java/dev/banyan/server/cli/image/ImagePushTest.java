@@ -154,7 +154,7 @@ class ImagePushTest {
         assertThat(get(WEB, "shop/blobs/" + Sha256.of(BASE), "bytes=1-3").body())
                 .asString()
                 .isEqualTo("ase");
-        assertThat(get(WEB, "other/blobs/" + Sha256.of(BASE)).statusCode()).isEqualTo(404);
+        assertThat(get(WEB, "unpushed/blobs/" + Sha256.of(BASE)).statusCode()).isEqualTo(404);
         assertThat(nodes.at("web", "image", "list", "shop").succeeds().out()).contains("(was latest)");
         assertThat(nodes.at("web", "image", "status", "shop").succeeds().out()).contains("2 ready: db, web");
 

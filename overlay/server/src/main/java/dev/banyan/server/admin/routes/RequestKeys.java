@@ -1,0 +1,50 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.digest.Sha256;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** Binds each request key to the command that has first used it, so that another command is never answered with that one's result. Thread-safe. */
+final class RequestKeys {
+    /** Beyond this many, the oldest key is forgotten. */
+    private static final int KEYS_MAX = 4096;
+
+    /**
+     * Both are digests.
+     *
+     * @param body of the latest request, whose upload may have been deleted since
+     */
+    private record Use(String body, String meaning) {}
+
+    private final Map<String, Use> uses = new LinkedHashMap<>();
+
+    /**
+     * Returns the key under which the command takes effect once. It covers the meaning, so another command is not taken for a repetition even after a
+     * restart.
+     *
+     * @param scope the caller, the target of the request and the client's key
+     * @param meaning the same for all repetitions, even if their bodies name different uploads; must not block
+     * @throws RefusedException if the key has been used for another command
+     */
+    synchronized String bind(List<String> scope, byte[] body, Supplier<String> meaning) {
+        String key = Sha256.hex(String.join("\n", scope));
+        String bodyDigest = Sha256.hex(body);
+        Use earlier = uses.get(key);
+        Use use = earlier != null && earlier.body.equals(bodyDigest)
+                ? earlier
+                : new Use(bodyDigest, Sha256.hex(meaning.get()));
+        if (earlier != null && !earlier.meaning.equals(use.meaning)) {
+            throw new RefusedException(
+                    StatusCodes.UNPROCESSABLE_CONTENT,
+                    "this Idempotency-Key was used for a request with other content or options; use a new key");
+        }
+        uses.put(key, use);
+        if (uses.size() > KEYS_MAX) {
+            uses.remove(uses.keySet().iterator().next());
+        }
+        return key + use.meaning;
+    }
+}

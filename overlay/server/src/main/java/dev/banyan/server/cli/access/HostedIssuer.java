@@ -1,0 +1,73 @@
+package dev.banyan.server.cli.access;
+
+import dev.banyan.server.access.OidcTrust;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * An OIDC issuer at which anyone can obtain tokens, with any audience, branch or environment.
+ *
+ * @param owners the claims that other customers cannot choose; the first is the usual one
+ */
+record HostedIssuer(String name, String url, List<String> owners) {
+    private static final List<HostedIssuer> ALL = List.of(
+            new HostedIssuer(
+                    "github",
+                    "https://token.actions.githubusercontent.com",
+                    List.of(
+                            "repository",
+                            "repository_id",
+                            "repository_owner",
+                            "repository_owner_id",
+                            "workflow_ref",
+                            "enterprise",
+                            "enterprise_id")),
+            new HostedIssuer(
+                    "gitlab",
+                    "https://gitlab.com",
+                    List.of(
+                            "project_path",
+                            "project_id",
+                            "namespace_path",
+                            "namespace_id",
+                            "job_project_path",
+                            "job_project_id",
+                            "job_namespace_path",
+                            "job_namespace_id")));
+
+    /** Returns the URL for a short name, and any other text as it is. */
+    static String urlOf(String issuer) {
+        return ALL.stream()
+                .filter(hosted -> hosted.name.equals(issuer))
+                .map(HostedIssuer::url)
+                .findFirst()
+                .orElse(issuer);
+    }
+
+    /** Throws an {@link IllegalArgumentException} if other customers of a hosted issuer could use the grant. */
+    static void requireProject(OidcTrust trust) {
+        for (HostedIssuer hosted : ALL) {
+            if (hosted.url.equals(trust.issuer())
+                    && trust.claims().entrySet().stream()
+                            .noneMatch(claim -> claim.getValue().stream()
+                                    .allMatch(pattern -> hosted.fixesOwner(claim.getKey(), pattern)))) {
+                throw new IllegalArgumentException(
+                        "an OIDC grant needs a claim that identifies your project, such as --claim "
+                                + hosted.owners.get(0)
+                                + "=acme/shop, without '*' before the first '/'; otherwise every user of "
+                                + hosted.name + " could use it");
+            }
+        }
+    }
+
+    /** A subject has the form {@code CLAIM:VALUE:...}, and its parts can be customised. */
+    private boolean fixesOwner(String claim, String pattern) {
+        if (!claim.equals("sub")) {
+            return owners.contains(claim) && pattern.matches("[^*/]+(/.*)?");
+        }
+        String[] parts = pattern.split(":", 3);
+        return parts.length > 1
+                && Stream.concat(Stream.of("repo"), owners.stream()).anyMatch(parts[0]::equals)
+                && fixesOwner(owners.get(0), parts[1]);
+    }
+}
