@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 /**
  * Options for a deployment. Immutable. By default, all members are targets and activate together. A named environment keeps its
  * selector unless one is set, and its waves unless canaries, a batch size or waves by site are set. With {@code banyan.deploy.strict}, each
- * {@link Option} that has not been set is inherited from the last deployment.
+ * {@link Option} that has not been set is inherited from the last deployment, except tolerances for failed or offline members that exceed the defaults.
  *
  * <p>The {@code with} methods throw {@link IllegalArgumentException} for a value outside its range. Durations may be 0 to 24 hours.
  */

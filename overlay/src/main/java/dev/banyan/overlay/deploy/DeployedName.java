@@ -267,6 +267,18 @@ final class DeployedName {
         return stored(content).files();
     }
 
+    /** Tells the operator that a version's files did not get the owners that it names; empty if they did. */
+    String ownersNote(Content content) {
+        try {
+            return content.withOwners() && !stored(content).metadata().withOwners()
+                    ? "the files belong to the node's user, because --owner needs a node that runs as root with banyan.bulk.receive-owners = on"
+                    : "";
+        } catch (IOException e) {
+            LOG.debug("cannot read the metadata of {}", path(), e);
+            return "";
+        }
+    }
+
     /** Makes a stored version usable without making it current, and returns its directory or file. */
     Path prepare(Content content, Intent intent) throws IOException {
         StoredVersion version = stored(content);

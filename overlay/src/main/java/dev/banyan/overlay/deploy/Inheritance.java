@@ -73,7 +73,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
 
     Strategy strategy() {
         if (isStrict) {
-            return inheriting(option -> !given.isSet(option));
+            return inheriting(this::isInheritable);
         }
         boolean keepsWaves = !key.environment().isEmpty()
                 && ledger.live().isPresent()
@@ -86,6 +86,16 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
                     case INTERVAL -> given.interval().isZero();
                     default -> false;
                 });
+    }
+
+    /** A tolerance that was meant for one emergency must not let every later build fail on more members. */
+    private boolean isInheritable(Option option) {
+        return !given.isSet(option)
+                && switch (option) {
+                    case MAX_FAILURES -> false;
+                    case MIN_REACHABLE -> lastStrategy().filter(last -> last.gate().minReachable() > given.minReachable()).isPresent();
+                    default -> true;
+                };
     }
 
     private Strategy inheriting(Predicate<Option> inherits) {
@@ -150,7 +160,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
                                     + "; --canary or --batch overrides them");
         }
         List<String> dropped =
-                difference(inheriting(option -> !given.isSet(option)), used, Predicate.not(given::isSet));
+                difference(inheriting(this::isInheritable), used, this::isInheritable);
         if (omitsSelector && !Selectors.implies(selector, lastSelector)) {
             dropped.add(0, "--where " + lastSelector);
         }

@@ -115,6 +115,7 @@ final class MemberPrograms {
                 && !installed.content().application().hooks().isEmpty();
         return Stream.of(
                         versions.hiddenNote(replaced),
+                        versions.ownersNote(installed.content()),
                         isOverridden
                                 ? "the hooks of banyan.receive ran instead of the version's, because "
                                         + DeploySettings.APPLICATION_HOOKS + " does not match the name"

@@ -22,18 +22,19 @@ class InheritanceTest {
     private static final Generation LAST = LEDGER.head().orElseThrow();
 
     @Test
-    void aStrictDeploymentInheritsEveryOmittedOptionAndNamesThem() {
+    void aStrictDeploymentInheritsOmittedOptionsExceptToleratedFailuresAndNamesThem() {
         Inheritance strict = new Inheritance(SHOP, LEDGER, NOTHING, true);
 
         assertThat(strict.selector(false)).isEqualTo("role=web");
         assertThat(strict.strategy())
                 .usingRecursiveComparison()
-                .ignoringFields("keepVersions")
+                .ignoringFields("keepVersions", "gate.maxFailures")
                 .isEqualTo(LAST.intent().strategy());
+        assertThat(strict.strategy().gate().maxFailures()).isZero();
         assertThat(strict.notes("role=web"))
                 .singleElement()
                 .asString()
-                .endsWith("--where role=web --canary 1 --batch 25% --interval 3s --promote manual --max-failures 2");
+                .endsWith("--where role=web --canary 1 --batch 25% --interval 3s --promote manual");
     }
 
     @Test

@@ -116,6 +116,13 @@ class ApplicationHooksTest {
     }
 
     @Test
+    void aMemberThatDoesNotApplyOwnersSaysSo() throws IOException {
+        Run run = deploy(cluster.build("app-owner", "1"), "app-owner", "", "--owner").succeeds();
+
+        assertThat(run.out() + run.err()).contains("banyan.bulk.receive-owners");
+    }
+
+    @Test
     void aVersionThatChangesOnlyAHookReplacesAModifiedCopy() throws IOException {
         Path build = cluster.build("app-i", "1");
         deploy(build, "app-i", "hooks.activate = \"echo 9 >version\"").succeeds();
