@@ -93,7 +93,10 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
         return !given.isSet(option)
                 && switch (option) {
                     case MAX_FAILURES -> false;
-                    case MIN_REACHABLE -> lastStrategy().filter(last -> last.gate().minReachable() > given.minReachable()).isPresent();
+                    case MIN_REACHABLE ->
+                        lastStrategy()
+                                .filter(last -> last.gate().minReachable() > given.minReachable())
+                                .isPresent();
                     default -> true;
                 };
     }
@@ -159,8 +162,7 @@ record Inheritance(DeploymentKey key, Ledger ledger, DeployOptions given, boolea
                             : "using the waves of the last deployment of " + key
                                     + "; --canary or --batch overrides them");
         }
-        List<String> dropped =
-                difference(inheriting(this::isInheritable), used, this::isInheritable);
+        List<String> dropped = difference(inheriting(this::isInheritable), used, this::isInheritable);
         if (omitsSelector && !Selectors.implies(selector, lastSelector)) {
             dropped.add(0, "--where " + lastSelector);
         }

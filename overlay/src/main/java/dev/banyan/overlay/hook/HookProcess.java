@@ -81,6 +81,7 @@ final class HookProcess {
         program.directory().ifPresent(directory -> builder.directory(directory.toFile()));
         builder.environment().putAll(environment);
         builder.environment().remove("BANYAN_JOIN_TOKEN");
+        builder.environment().remove("BANYAN_TOKEN");
         // systemd would take the notifications of a hook for those of the node.
         builder.environment().remove("NOTIFY_SOCKET");
         Process process;

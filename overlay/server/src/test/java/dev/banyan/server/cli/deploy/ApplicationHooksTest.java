@@ -117,7 +117,8 @@ class ApplicationHooksTest {
 
     @Test
     void aMemberThatDoesNotApplyOwnersSaysSo() throws IOException {
-        Run run = deploy(cluster.build("app-owner", "1"), "app-owner", "", "--owner").succeeds();
+        Run run = deploy(cluster.build("app-owner", "1"), "app-owner", "", "--owner")
+                .succeeds();
 
         assertThat(run.out() + run.err()).contains("banyan.bulk.receive-owners");
     }
