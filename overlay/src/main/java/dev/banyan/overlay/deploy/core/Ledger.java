@@ -103,10 +103,13 @@ public record Ledger(List<Generation> generations) {
                 .returnedTo(intent.assignment(), intent.selector());
     }
 
-    /** Every assignment that the history shows to have been stable, the newest first. */
+    /** Every assignment that the history shows to have been stable, in the order of their deployments, the newest first. */
     Stream<Assignment> everStable() {
-        return generations.stream()
-                .flatMap(one -> stableAfter(one).assignments().stream())
+        // The stable versions of the head alone would put a withdrawn deployment behind earlier ones.
+        Stream<Assignment> deployed = generations.stream()
+                .filter(one -> one.intent().kind() == Intent.Kind.DEPLOY && one.phase() == Progress.Phase.COMPLETE)
+                .map(one -> one.intent().assignment());
+        return Stream.concat(deployed, generations.stream().flatMap(one -> stableAfter(one).assignments().stream()))
                 .distinct();
     }
 

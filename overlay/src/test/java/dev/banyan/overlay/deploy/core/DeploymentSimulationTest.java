@@ -70,6 +70,11 @@ class DeploymentSimulationTest {
     }
 
     @Test
+    void aRollbackToAVersionThatWasDeployedTwiceRestoresTheLaterDeployment() {
+        new RandomOperator(5937).run();
+    }
+
+    @Test
     void aBadVersionReachesOnlyTheCanary() {
         for (int seed : Cases.seeds(80)) {
             DeploymentSimulation world = deployed(seed, 12);
