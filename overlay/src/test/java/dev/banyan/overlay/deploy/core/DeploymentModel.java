@@ -289,7 +289,9 @@ final class DeploymentModel {
                     && withdrawn.getOrDefault(member, Set.of()).contains(member.current);
             if (isSelected
                     || isUndone
-                    || (everReverted && (gave(member) || (adopted.contains(member) && !isElsewhere(member))))) {
+                    || (everReverted
+                            && (gave(member)
+                                    || ((adopted.contains(member) || claims(member)) && !isElsewhere(member))))) {
                 String stable = history.stable(member);
                 if (!stable.isEmpty()) {
                     permit(known, stable);

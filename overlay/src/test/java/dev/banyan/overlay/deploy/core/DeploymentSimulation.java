@@ -413,8 +413,9 @@ final class DeploymentSimulation {
                 .map(Failure::member)
                 .toList();
         assertThat(members.stream()
-                        .filter(other ->
-                                other.inWave.equals(member.inWave) && other.matches && !givenUp.contains(other.name))
+                        .filter(other -> other.inWave.equals(member.inWave)
+                                && other.isSelectedBy(head.selector())
+                                && !givenUp.contains(other.name))
                         .map(other -> other.name))
                 .as("the members in a wave of %s", strategy)
                 .hasSizeLessThanOrEqualTo(Math.max(strategy.canary(), strategy.waveSize(members.size())));
