@@ -64,7 +64,7 @@ public final class AccessCommand {
             name = "create",
             description = {
                 "Create a grant and print its token.",
-                "The token cannot be shown again. Whoever may deploy a name can run code as the user of its hooks."
+                "The token cannot be shown again. Anyone who may deploy a name can run code as the user of its hooks."
             },
             footer = {
                 "banyan access create ci --names 'shop*' --where role=web --can deploy,push",
