@@ -15,7 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -25,42 +24,16 @@ import org.slf4j.LoggerFactory;
 
 /** The stored messages of one group. All state is in the file, so a failed transaction leaves nothing to undo. Blocks; one thread at a time. */
 final class MessageDatabase implements AutoCloseable {
-    /** Streams without messages that are kept, so that subscribers get exact gaps. */
-    static final int TOMBSTONES_MAX = 100_000;
-
     private static final Logger LOG = LoggerFactory.getLogger(MessageDatabase.class);
 
-    private static final int VERSION = 2;
-
     /** Counted for each chunk against the size limit, for its rows and index entries. */
-    private static final int ROW_BYTES = 256;
+    static final int ROW_BYTES = 256;
 
     private static final int RESPONSE_BYTES = 256 << 10;
     private static final int INLINE_BYTES_MAX = 4 << 10;
     private static final int ROWS_MAX = 512;
-    private static final int FREE_PAGES_MAX = 1024;
+
     private static final long HEARTBEAT_MILLIS = 10_000;
-
-    private static final String SCHEMA = """
-    CREATE TABLE counters (name TEXT PRIMARY KEY, value INTEGER) WITHOUT ROWID;
-    CREATE TABLE peers (node TEXT PRIMARY KEY, scope TEXT, revision INTEGER) WITHOUT ROWID;
-    CREATE TABLE streams (id INTEGER PRIMARY KEY, topic TEXT, node TEXT, life INTEGER, number INTEGER,
-        revision INTEGER, synced BLOB, last INTEGER, closed INTEGER, micros INTEGER,
-        messages INTEGER DEFAULT 0, bytes INTEGER DEFAULT 0,
-        expired INTEGER DEFAULT 0, expired_micros INTEGER DEFAULT 0, UNIQUE (topic, node, life, number));
-    CREATE INDEX changes ON streams (revision);
-    CREATE INDEX tombstones ON streams (revision) WHERE messages = 0;
-    CREATE TABLE chunks (id INTEGER PRIMARY KEY, stream INTEGER, first INTEGER, last INTEGER,
-        micros INTEGER, stored INTEGER, content BLOB);
-    CREATE INDEX positions ON chunks (stream, last, micros);
-    CREATE INDEX ages ON chunks (stored);
-    """;
-
-    /** Version 2 adds the checksums, because SQLite has none. The chunks of version 1 stay without. */
-    private static final String ADD_CHECKSUMS =
-            "ALTER TABLE chunks ADD COLUMN checksum INTEGER; PRAGMA user_version = 2";
-
-    private static final String CHUNKS = "SELECT id, stream, first, last, micros, stored, length(content) FROM chunks ";
 
     private record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros) {
         static StreamRow read(ResultSet row) throws SQLException {
@@ -85,19 +58,6 @@ final class MessageDatabase implements AutoCloseable {
         }
     }
 
-    private record ChunkRow(long id, long stream, long first, long last, long micros, long storedMillis, long bytes) {
-        static ChunkRow read(ResultSet row) throws SQLException {
-            return new ChunkRow(
-                    row.getLong(1),
-                    row.getLong(2),
-                    row.getLong(3),
-                    row.getLong(4),
-                    row.getLong(5),
-                    row.getLong(6),
-                    row.getLong(7));
-        }
-    }
-
     private record StoredChunk(long id, Chunk chunk, boolean intact) {
         static StoredChunk read(ResultSet row) throws SQLException {
             Chunk chunk = new Chunk(
@@ -117,23 +77,19 @@ final class MessageDatabase implements AutoCloseable {
 
     private final Sqlite sql;
     private final DurableSettings settings;
+    private final StoreCounters counters;
+    private final StoreExpiry expiry;
     private final long id;
 
     /** Takes over the connection. */
     MessageDatabase(Sqlite sql, DurableSettings settings) throws SQLException, IOException {
         this.sql = sql;
         this.settings = settings;
+        this.counters = new StoreCounters(sql);
+        this.expiry = new StoreExpiry(sql, settings);
         try {
-            if (sql.number("PRAGMA user_version") == 0) {
-                sql.transaction(() -> {
-                    sql.script(SCHEMA + ADD_CHECKSUMS);
-                    raise("id", UUID.randomUUID().getMostSignificantBits());
-                });
-            } else if (sql.number("PRAGMA user_version") == 1) {
-                sql.transaction(() -> sql.script(ADD_CHECKSUMS));
-            }
-            Encoding.checkVersion((int) sql.number("PRAGMA user_version"), VERSION);
-            this.id = counter("id");
+            StoreSchema.migrate(sql);
+            this.id = counters.get("id");
         } catch (SQLException | IOException e) {
             sql.close();
             throw e;
@@ -145,21 +101,8 @@ final class MessageDatabase implements AutoCloseable {
         return id;
     }
 
-    private long counter(String name) throws SQLException {
-        return sql.number("SELECT value FROM counters WHERE name = ?", name);
-    }
-
-    private void raise(String name, long value) throws SQLException {
-        sql.update(
-                "INSERT INTO counters VALUES (?, ?) ON CONFLICT DO UPDATE SET value = max(value, excluded.value)",
-                name,
-                value);
-    }
-
-    private void addBytes(long bytes) throws SQLException {
-        sql.update(
-                "INSERT INTO counters VALUES ('bytes', ?) ON CONFLICT DO UPDATE SET value = value + excluded.value",
-                bytes);
+    StoreExpiry expiry() {
+        return expiry;
     }
 
     private Optional<StreamRow> find(StreamKey key) throws SQLException {
@@ -188,10 +131,7 @@ final class MessageDatabase implements AutoCloseable {
             for (Map.Entry<StreamKey, List<StoreUpdate>> stream : byStream.entrySet()) {
                 apply(findOrCreate(stream.getKey()), stream.getValue(), nowMillis);
             }
-            while (counter("bytes") > settings.maxBytes()) {
-                delete(sql.query(CHUNKS + "ORDER BY stored LIMIT 1", ChunkRow::read)
-                        .get(0));
-            }
+            expiry.enforceSizeLimit();
         });
     }
 
@@ -240,7 +180,7 @@ final class MessageDatabase implements AutoCloseable {
             return;
         }
         long revision = nextRevision(nowMillis);
-        addBytes(bytes);
+        counters.add("bytes", bytes);
 
         sql.update(
                 "UPDATE streams SET revision = ?, synced = ?, last = ?, closed = ?, micros = ?, messages = messages + ?, bytes = bytes + ? WHERE id = ?",
@@ -256,14 +196,14 @@ final class MessageDatabase implements AutoCloseable {
 
     /** Following the clock, revisions do not repeat after the file is restored from a backup. */
     private long nextRevision(long nowMillis) throws SQLException {
-        long revision = Math.max(counter("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
-        raise("revision", revision);
+        long revision = Math.max(counters.get("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
+        counters.raise("revision", revision);
         return revision;
     }
 
     private long outages(long nowMillis) throws SQLException {
-        long alive = counter("alive");
-        return counter("outages")
+        long alive = counters.get("alive");
+        return counters.get("outages")
                 + (alive > 0
                                 && Math.abs(nowMillis - alive)
                                         > Math.max(
@@ -275,10 +215,10 @@ final class MessageDatabase implements AutoCloseable {
 
     /** Records that the store is running. A long time without a successful call counts as an outage, and so does a jump of the clock, which can hide one. */
     void heartbeat(long nowMillis, boolean interrupted) throws SQLException {
-        if (interrupted || Math.abs(nowMillis - counter("alive")) >= HEARTBEAT_MILLIS) {
+        if (interrupted || Math.abs(nowMillis - counters.get("alive")) >= HEARTBEAT_MILLIS) {
             sql.transaction(() -> {
-                raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
-                sql.update("REPLACE INTO counters VALUES ('alive', ?)", nowMillis);
+                counters.raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
+                counters.set("alive", nowMillis);
             });
         }
     }
@@ -286,49 +226,9 @@ final class MessageDatabase implements AutoCloseable {
     /** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
     void recordUnknownLoss(long nowMillis) throws SQLException {
         sql.transaction(() -> {
-            raise("forgotten-revision", nextRevision(nowMillis));
-            raise("forgotten-micros", TimeUnit.MILLISECONDS.toMicros(nowMillis));
+            counters.raise("forgotten-revision", nextRevision(nowMillis));
+            counters.raise("forgotten-micros", TimeUnit.MILLISECONDS.toMicros(nowMillis));
         });
-    }
-
-    private void delete(ChunkRow chunk) throws SQLException {
-        sql.update("DELETE FROM chunks WHERE id = ?", chunk.id());
-        sql.update(
-                "UPDATE streams SET messages = messages - ?, bytes = bytes - ?, expired = max(expired, ?), expired_micros = max(expired_micros, ?) WHERE id = ?",
-                chunk.last() - chunk.first() + 1,
-                chunk.bytes() + ROW_BYTES,
-                chunk.last(),
-                chunk.micros(),
-                chunk.stream());
-        addBytes(-chunk.bytes() - ROW_BYTES);
-    }
-
-    /** Deletes some of what is too old, and returns free pages to the file system. Returns whether more may be due. */
-    boolean expire(long nowMillis, int tombstonesMax) throws SQLException {
-        List<ChunkRow> old = sql.query(
-                CHUNKS + "WHERE stored <= ? ORDER BY stored LIMIT ?",
-                ChunkRow::read,
-                nowMillis - settings.maxAge().toMillis(),
-                ROWS_MAX);
-        sql.transaction(() -> {
-            for (ChunkRow chunk : old) {
-                delete(chunk);
-            }
-            long excess = sql.number(
-                    "SELECT revision FROM streams WHERE messages = 0 ORDER BY revision DESC LIMIT 1 OFFSET ?",
-                    tombstonesMax);
-            if (excess > 0) {
-                raise("forgotten-revision", excess);
-                raise(
-                        "forgotten-micros",
-                        sql.number("SELECT max(micros) FROM streams WHERE messages = 0 AND revision <= ?", excess));
-                sql.update("DELETE FROM streams WHERE messages = 0 AND revision <= ?", excess);
-            }
-        });
-        if (sql.number("PRAGMA freelist_count") > FREE_PAGES_MAX) {
-            sql.script("PRAGMA incremental_vacuum(" + FREE_PAGES_MAX + "); PRAGMA wal_checkpoint");
-        }
-        return old.size() == ROWS_MAX;
     }
 
     StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
@@ -369,8 +269,8 @@ final class MessageDatabase implements AutoCloseable {
                 listed,
                 revision,
                 rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES,
-                counter("forgotten-revision"),
-                counter("forgotten-micros"),
+                counters.get("forgotten-revision"),
+                counters.get("forgotten-micros"),
                 new StoreEpoch(run, outages(nowMillis)));
     }
 
@@ -447,7 +347,7 @@ final class MessageDatabase implements AutoCloseable {
                     chunk.last() - chunk.first() + 1,
                     bytes,
                     stream.id());
-            addBytes(-bytes);
+            counters.add("bytes", -bytes);
             sql.update("DELETE FROM peers");
         });
         LOG.warn(

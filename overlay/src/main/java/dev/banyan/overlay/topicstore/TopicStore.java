@@ -245,7 +245,7 @@ final class TopicStore {
                             tryWrite(List.of());
                         }
                         waiters.removeIf(this::answer);
-                        boolean more = stored.expire(host.millis(), MessageDatabase.TOMBSTONES_MAX);
+                        boolean more = stored.expiry().expire(host.millis(), StoreExpiry.TOMBSTONES_MAX);
                         heartbeat();
                         return more;
                     },
