@@ -13,6 +13,7 @@ final class StoreExpiry {
     static final int TOMBSTONES_MAX = 100_000;
 
     private static final int ROWS_MAX = 512;
+    private static final int TRANSACTION_BYTES = 1 << 20;
     private static final int FREE_PAGES_MAX = 1024;
 
     private static final String CHUNKS = "SELECT id, stream, first, last, micros, stored, length(content) FROM chunks ";
@@ -45,6 +46,27 @@ final class StoreExpiry {
         while (counters.get("bytes") > settings.maxBytes()) {
             delete(sql.query(CHUNKS + "ORDER BY stored LIMIT 1", ChunkRow::read).get(0));
         }
+    }
+
+    /**
+     * Deletes the oldest messages to make room, in one small transaction of its own.
+     *
+     * @param bytes how much to free; one call frees at least one chunk, and may free less than this
+     * @return whether anything was deleted
+     */
+    boolean evictOldest(long bytes) throws SQLException {
+        List<ChunkRow> oldest = sql.query(CHUNKS + "ORDER BY stored LIMIT ?", ChunkRow::read, ROWS_MAX);
+        sql.transaction(() -> {
+            long freed = 0;
+            for (ChunkRow chunk : oldest) {
+                delete(chunk);
+                freed += chunk.bytes() + ROW_BYTES;
+                if (freed >= Math.min(bytes, TRANSACTION_BYTES)) {
+                    break;
+                }
+            }
+        });
+        return !oldest.isEmpty();
     }
 
     private void delete(ChunkRow chunk) throws SQLException {
