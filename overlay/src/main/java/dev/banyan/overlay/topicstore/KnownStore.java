@@ -12,9 +12,25 @@ import java.util.Objects;
  * @param address its {@link StoreMailbox}, which changes with each start
  * @param patterns empty if the node no longer stores anything
  * @param offlineSinceMillis 0 while it is online
+ * @param protocol the version of {@link StoreMessage} that it speaks; 0 for release 0.2.0
  */
 record KnownStore(
-        String node, long id, String address, List<String> patterns, long maxAgeMillis, long offlineSinceMillis) {
+        String node,
+        long id,
+        String address,
+        List<String> patterns,
+        long maxAgeMillis,
+        long offlineSinceMillis,
+        int protocol) {
+
+    /** Version 1 adds the requests about clocks and the {@link StoreLog}. */
+    static final int PROTOCOL = 1;
+
+    /** Whether it has a {@link StoreLog}. */
+    boolean keepsOrder() {
+        return protocol >= 1;
+    }
+
     boolean online() {
         return offlineSinceMillis == 0;
     }
@@ -43,7 +59,7 @@ record KnownStore(
 
     KnownStore offline(long nowMillis) {
         return online() || offlineSinceMillis > nowMillis
-                ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis)
+                ? new KnownStore(node, id, address, patterns, maxAgeMillis, nowMillis, protocol)
                 : this;
     }
 

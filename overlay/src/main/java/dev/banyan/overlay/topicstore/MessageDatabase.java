@@ -1,7 +1,6 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.PublisherId;
-import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.status.DurableReport;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,14 +9,13 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import java.util.zip.CRC32C;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,6 +30,7 @@ final class MessageDatabase implements AutoCloseable {
     private static final int RESPONSE_BYTES = 256 << 10;
     private static final int INLINE_BYTES_MAX = 4 << 10;
     private static final int ROWS_MAX = 512;
+    private static final int MARKS_MAX = 1024;
 
     private static final long HEARTBEAT_MILLIS = 10_000;
 
@@ -48,6 +47,7 @@ final class MessageDatabase implements AutoCloseable {
                     row.getLong("last"),
                     row.getBoolean("closed"),
                     row.getLong("micros"),
+                    0,
                     List.of());
             return new StreamRow(
                     row.getLong("id"),
@@ -79,10 +79,14 @@ final class MessageDatabase implements AutoCloseable {
     private final DurableSettings settings;
     private final StoreCounters counters;
     private final StoreExpiry expiry;
+    private final StoreLog log;
+    private final StoreClock clock;
     private final long id;
 
     /** Takes over the connection. */
-    MessageDatabase(Sqlite sql, DurableSettings settings) throws SQLException, IOException {
+    MessageDatabase(Sqlite sql, DurableSettings settings, StoreClock clock) throws SQLException, IOException {
+        this.clock = clock;
+        this.log = new StoreLog(sql);
         this.sql = sql;
         this.settings = settings;
         this.counters = new StoreCounters(sql);
@@ -90,10 +94,23 @@ final class MessageDatabase implements AutoCloseable {
         try {
             StoreSchema.migrate(sql);
             this.id = counters.get("id");
+            restoreClock();
         } catch (SQLException | IOException e) {
             sql.close();
             throw e;
         }
+    }
+
+    /** Continues with the lead over the wall clock that the clock had, and never below a time that it may have reported. */
+    private void restoreClock() throws SQLException {
+        long saved = Math.max(
+                counters.get("clock"), Math.max(counters.get("revision"), sql.number("SELECT max(stamp) FROM marks")));
+        long expected = clock.wallMicros() + counters.get("clock-lead");
+        clock.observe(expected >= saved ? expected : saved + TimeUnit.MILLISECONDS.toMicros(2 * HEARTBEAT_MILLIS));
+    }
+
+    StoreClock clock() {
+        return clock;
     }
 
     /** Random, and never 0. */
@@ -124,20 +141,29 @@ final class MessageDatabase implements AutoCloseable {
 
     /** Applies all updates or none, with one sync. */
     void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
-        Map<StreamKey, List<StoreUpdate>> byStream = updates.stream()
-                .filter(update -> update.last() > 0)
-                .collect(Collectors.groupingBy(StoreUpdate::stream, LinkedHashMap::new, Collectors.toList()));
         sql.transaction(() -> {
-            for (Map.Entry<StreamKey, List<StoreUpdate>> stream : byStream.entrySet()) {
-                apply(findOrCreate(stream.getKey()), stream.getValue(), nowMillis);
+            List<StoreUpdate> run = new ArrayList<>();
+            // Each run of one stream gets its own mark, so that the log keeps the order of arrival.
+            for (StoreUpdate update : updates) {
+                if (!run.isEmpty() && !run.get(0).stream().equals(update.stream())) {
+                    apply(run, nowMillis);
+                    run.clear();
+                }
+                if (update.last() > 0) {
+                    run.add(update);
+                }
+            }
+            if (!run.isEmpty()) {
+                apply(run, nowMillis);
             }
             expiry.enforceSizeLimit();
         });
     }
 
+    /** A new row has revision 0, so that a stream of which only marks are known is not listed. */
     private StreamRow findOrCreate(StreamKey key) throws SQLException {
         sql.update(
-                "INSERT OR IGNORE INTO streams (topic, node, life, number, micros) VALUES (?, ?, ?, ?, ?)",
+                "INSERT OR IGNORE INTO streams (topic, node, life, number, micros, revision) VALUES (?, ?, ?, ?, ?, 0)",
                 key.topic(),
                 key.publisher().node(),
                 key.publisher().life(),
@@ -146,7 +172,8 @@ final class MessageDatabase implements AutoCloseable {
         return find(key).orElseThrow();
     }
 
-    private void apply(StreamRow row, List<StoreUpdate> updates, long nowMillis) throws SQLException {
+    private void apply(List<StoreUpdate> updates, long nowMillis) throws SQLException {
+        StreamRow row = findOrCreate(updates.get(0).stream());
         StreamSummary before = row.summary();
         NumberRanges synced = before.synced();
         long last = before.last();
@@ -179,7 +206,10 @@ final class MessageDatabase implements AutoCloseable {
         if (messages == 0 && last == before.last() && closed == before.closed()) {
             return;
         }
-        long revision = nextRevision(nowMillis);
+        long revision = nextRevision();
+        if (last > before.last()) {
+            log.add(row.id(), before.stream().topic(), last, revision);
+        }
         counters.add("bytes", bytes);
 
         sql.update(
@@ -194,9 +224,27 @@ final class MessageDatabase implements AutoCloseable {
                 row.id());
     }
 
+    /** Adds the marks of another store, with one sync. They precede their messages, so that a store never has a message without its order. */
+    void copyMarks(KnownStore peer, StoreMessage.LogPage page) throws SQLException {
+        clock.observe(page.upTo());
+        sql.transaction(() -> {
+            sql.update("REPLACE INTO peer_logs VALUES (?, ?, ?)", peer.node(), scope(peer), page.upTo());
+            List<StreamRow> rows = new ArrayList<>();
+            for (StreamSummary source : page.streams()) {
+                rows.add(findOrCreate(source.stream()));
+            }
+            for (StoreMessage.Mark mark : page.marks()) {
+                StreamRow row = rows.get(mark.stream());
+                if (mark.last() >= row.expired()) {
+                    log.add(row.id(), row.summary().stream().topic(), mark.last(), mark.stamp());
+                }
+            }
+        });
+    }
+
     /** Following the clock, revisions do not repeat after the file is restored from a backup. */
-    private long nextRevision(long nowMillis) throws SQLException {
-        long revision = Math.max(counters.get("revision") + 1, TimeUnit.MILLISECONDS.toMicros(nowMillis));
+    private long nextRevision() throws SQLException {
+        long revision = clock.next();
         counters.raise("revision", revision);
         return revision;
     }
@@ -219,6 +267,9 @@ final class MessageDatabase implements AutoCloseable {
             sql.transaction(() -> {
                 counters.raise("outages", outages(nowMillis) + (interrupted ? 1 : 0));
                 counters.set("alive", nowMillis);
+                long now = clock.next();
+                counters.set("clock", now);
+                counters.set("clock-lead", now - clock.wallMicros());
             });
         }
     }
@@ -226,83 +277,146 @@ final class MessageDatabase implements AutoCloseable {
     /** Records that streams have gone unrecorded, which subscriptions report as an interruption. */
     void recordUnknownLoss(long nowMillis) throws SQLException {
         sql.transaction(() -> {
-            counters.raise("forgotten-revision", nextRevision(nowMillis));
+            counters.raise("forgotten-revision", nextRevision());
             counters.raise("forgotten-micros", TimeUnit.MILLISECONDS.toMicros(nowMillis));
         });
     }
 
     StoreMessage.Page list(StoreMessage.ListStreams request, long run, long nowMillis) throws SQLException {
-        List<TopicFilter> patterns = request.keys().stream()
-                .flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key)))
-                .toList();
-
-        List<StreamRow> rows = sql.query(
-                "SELECT * FROM streams WHERE revision > ? ORDER BY revision LIMIT ?",
-                StreamRow::read,
-                request.afterRevision(),
-                ROWS_MAX);
+        Predicate<StreamSummary> wanted = request.filter();
+        List<StreamRow> rows = log.changed(request.keys(), request.afterRevision(), ROWS_MAX, StreamRow::read);
         List<StreamSummary> listed = new ArrayList<>();
-        Map<StreamKey, Long> arrivals = new HashMap<>();
         long revision = request.afterRevision();
         long bytes = 0;
         for (int i = 0; i < rows.size() && bytes < RESPONSE_BYTES; i++) {
             StreamRow row = rows.get(i);
             StreamSummary summary = row.summary();
-            String topic = summary.stream().topic();
             revision = summary.revision();
-            // The end of a stream may be newer than its time says, if the store has missed it.
-            if ((request.keys().contains(topic) || patterns.stream().anyMatch(pattern -> pattern.matches(topic)))
-                    && (summary.micros() >= request.sinceMicros()
-                            || summary.last() > summary.synced().highest()
-                            || request.always().contains(summary.stream().publisher()))) {
+            if (wanted.test(summary)) {
                 boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
-                listed.add(inline ? summary.with(chunks(row, 1, summary.last())) : summary);
+                listed.add(summary.with(
+                        log.stampOf(row.id(), summary.last()),
+                        inline ? chunks(row, 1, summary.last(), RESPONSE_BYTES) : List.of()));
                 bytes += inline ? row.bytes() : 0;
-                arrivals.put(
-                        summary.stream(),
-                        sql.number("SELECT id FROM chunks WHERE stream = ? ORDER BY last DESC LIMIT 1", row.id()));
             }
         }
         // Closing a publisher changes its revision, but should not move its messages behind later ones.
-        listed.sort(Comparator.comparing(summary -> arrivals.getOrDefault(summary.stream(), 0L)));
+        listed.sort(Comparator.comparingLong(StreamSummary::stamp));
         return new StoreMessage.Page(
                 listed,
                 revision,
                 rows.size() == ROWS_MAX || bytes >= RESPONSE_BYTES,
                 counters.get("forgotten-revision"),
                 counters.get("forgotten-micros"),
-                new StoreEpoch(run, outages(nowMillis)));
+                new StoreEpoch(run, outages(nowMillis)),
+                clock.next());
+    }
+
+    StoreMessage.LogPage readLog(StoreMessage.ReadLog request) throws SQLException {
+        clock.observe(request.clock());
+        List<StoreLog.Row> rows = log.after(request.streams().keys(), request.afterStamp(), MARKS_MAX);
+        boolean more = rows.size() == MARKS_MAX;
+        // Marks of different stores can have the same stamp, and a page must not end between them.
+        long upTo = more ? Math.max(rows.get(0).stamp(), rows.get(MARKS_MAX - 1).stamp() - 1) : clock.next();
+        Predicate<StreamSummary> wanted = request.streams().filter();
+        List<StreamSummary> streams = new ArrayList<>();
+        List<StoreMessage.Mark> marks = new ArrayList<>();
+        Map<Long, Integer> indexes = new HashMap<>();
+        for (StoreLog.Row row : rows) {
+            if (row.stamp() > upTo) {
+                break;
+            }
+            if (!indexes.containsKey(row.stream())) {
+                Optional<StreamSummary> summary =
+                        sql.query("SELECT * FROM streams WHERE id = ?", StreamRow::read, row.stream()).stream()
+                                .map(StreamRow::summary)
+                                .filter(wanted)
+                                .findFirst();
+                indexes.put(row.stream(), summary.isPresent() ? streams.size() : -1);
+                summary.ifPresent(streams::add);
+            }
+            int index = indexes.getOrDefault(row.stream(), -1);
+            if (index >= 0) {
+                streams.set(index, streams.get(index).reaching(row.last()));
+                marks.add(new StoreMessage.Mark(index, row.last(), row.stamp()));
+            }
+        }
+        return new StoreMessage.LogPage(streams, marks, upTo, more);
+    }
+
+    StoreMessage.Found findStamps(StoreMessage.FindStamps request) throws SQLException {
+        List<Long> stamps = new ArrayList<>();
+        for (StoreMessage.Read read : limited(request.reads())) {
+            StreamRow row = find(read.stream()).orElse(null);
+            stamps.add(row == null ? 0 : log.stampOf(row.id(), Math.max(read.from(), tooEarly(row, read) + 1)));
+        }
+        return new StoreMessage.Found(stamps);
+    }
+
+    StoreMessage.Found findNumbers(StoreMessage.FindNumbers request) throws SQLException {
+        List<Long> numbers = new ArrayList<>();
+        for (StreamKey stream : limited(request.streams())) {
+            StreamRow row = find(stream).orElse(null);
+            numbers.add(row == null ? 0 : log.lastAt(row.id(), request.stamp()));
+        }
+        return new StoreMessage.Found(numbers);
+    }
+
+    private static <T> List<T> limited(List<T> items) {
+        return items.subList(0, Math.min(items.size(), StoreMessage.BATCH_MAX));
+    }
+
+    StoreMessage.Contents read(StoreMessage.ReadMany request) throws SQLException {
+        List<StoreMessage.Content> contents = new ArrayList<>();
+        long room = RESPONSE_BYTES;
+        for (Iterator<StoreMessage.Read> reads = limited(request.reads()).iterator(); room > 0 && reads.hasNext(); ) {
+            StoreMessage.Content content = read(reads.next(), room);
+            contents.add(content);
+            room -= content.chunks().stream()
+                    .mapToLong(chunk -> chunk.bytes().length + ROW_BYTES)
+                    .sum();
+        }
+        return new StoreMessage.Contents(contents);
     }
 
     StoreMessage.Content read(StoreMessage.Read request) throws SQLException {
+        return read(request, RESPONSE_BYTES);
+    }
+
+    private StoreMessage.Content read(StoreMessage.Read request, long roomBytes) throws SQLException {
         StreamRow row = find(request.stream()).orElse(null);
         if (row == null) {
             return new StoreMessage.Content(List.of(), 0, 0);
         }
-        long tooEarly = 0;
-        if (row.expiredMicros() < request.sinceMicros()) {
-            long wanted = sql.number(
-                    "SELECT last FROM chunks WHERE stream = ? AND micros >= ? ORDER BY last LIMIT 1",
-                    row.id(),
-                    request.sinceMicros());
-            tooEarly = Math.max(
-                    row.expired(),
-                    sql.number(
-                            "SELECT max(last) FROM chunks WHERE stream = ? AND last < ?",
-                            row.id(),
-                            wanted == 0 ? Long.MAX_VALUE : wanted));
-        }
+        long tooEarly = tooEarly(row, request);
         return new StoreMessage.Content(
-                chunks(row, Math.max(request.from(), tooEarly + 1), request.to()),
+                chunks(row, Math.max(request.from(), tooEarly + 1), request.to(), roomBytes),
                 row.summary().last(),
                 tooEarly);
     }
 
-    private List<Chunk> chunks(StreamRow stream, long from, long to) throws SQLException {
+    /** See {@link StoreMessage.Content#tooEarly}. */
+    private long tooEarly(StreamRow row, StoreMessage.Read request) throws SQLException {
+        if (row.expiredMicros() >= request.sinceMicros()) {
+            return 0;
+        }
+        long wanted = sql.number(
+                "SELECT last FROM chunks WHERE stream = ? AND micros >= ? ORDER BY last LIMIT 1",
+                row.id(),
+                request.sinceMicros());
+        return Math.max(
+                row.expired(),
+                sql.number(
+                        "SELECT max(last) FROM chunks WHERE stream = ? AND last < ?",
+                        row.id(),
+                        wanted == 0 ? Long.MAX_VALUE : wanted));
+    }
+
+    private List<Chunk> chunks(StreamRow stream, long from, long to, long roomBytes) throws SQLException {
         List<Chunk> chunks = new ArrayList<>();
         long next = from;
         long bytes = 0;
-        while (next <= to && bytes < RESPONSE_BYTES) {
+        while (next <= to && bytes < roomBytes) {
             List<StoredChunk> found = sql.query(
                     "SELECT * FROM chunks WHERE stream = ? AND last >= ? ORDER BY last LIMIT 1",
                     StoredChunk::read,
@@ -373,6 +487,11 @@ final class MessageDatabase implements AutoCloseable {
             sql.update("REPLACE INTO peers VALUES (?, ?, ?)", peer.node(), scope(peer), to);
         }
         return copiedFrom(peer);
+    }
+
+    /** Returns the stamp up to which the marks of a peer have been copied. */
+    long marksCopiedFrom(KnownStore peer) throws SQLException {
+        return sql.number("SELECT stamp FROM peer_logs WHERE node = ? AND scope = ?", peer.node(), scope(peer));
     }
 
     private String scope(KnownStore peer) {

@@ -29,7 +29,7 @@ final class StoreCalls implements StoreClient {
 
     private record Call(String to, StoreMessage request, Consumer<StoreMessage> response) {
         boolean isRead() {
-            return !(request instanceof StoreMessage.Confirm);
+            return !(request instanceof StoreMessage.Confirm || request instanceof StoreMessage.RaiseClock);
         }
     }
 

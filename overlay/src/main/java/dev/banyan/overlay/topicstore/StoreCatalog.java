@@ -69,6 +69,17 @@ final class StoreCatalog {
         return all().stream().filter(store -> store.storesAnyOf(key)).toList();
     }
 
+    /** Returns the stores that have a topic in common with one of the patterns. */
+    List<KnownStore> sharingTopicsWith(List<String> patterns) {
+        List<String> keys = patterns.stream()
+                .distinct()
+                .map(pattern -> new TopicFilter(pattern).key())
+                .toList();
+        return all().stream()
+                .filter(store -> keys.stream().anyMatch(store::storesAnyOf))
+                .toList();
+    }
+
     /** Whether subscriptions still wait for what this store may have. The time for which this node was down does not count. */
     boolean isAwaited(KnownStore store) {
         Long sinceNanos = offlineSinceNanos.get(store.node());

@@ -3,13 +3,19 @@ package dev.banyan.overlay.topicstore;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 
 /** What publishers and subscriptions share: the stores, and the ticks that drive retries and timeouts. */
 final class StoreContext {
     /** A node that has just joined may not know all stores for this long. */
     private static final Duration DISCOVERY = Duration.ofSeconds(2);
+
+    /** How long the order of a replay waits for a store that fails, or that has yet to come online after this node has joined. */
+    static final Duration ORDER_WAIT = Duration.ofSeconds(10);
 
     /** Something that has work in progress. */
     interface Activity {
@@ -24,6 +30,8 @@ final class StoreContext {
     final StoreHost host;
     final StoreCatalog catalog;
     final StoreClient client;
+    final ClockFence fence;
+    private final StoreFailures failures;
     private final BooleanSupplier awaitsContact;
     private final Runnable startTicks;
     private final Set<Activity> activities = new LinkedHashSet<>();
@@ -38,7 +46,9 @@ final class StoreContext {
             Runnable startTicks) {
         this.host = host;
         this.catalog = catalog;
-        this.client = client;
+        this.failures = new StoreFailures(host, client);
+        this.client = failures;
+        this.fence = new ClockFence(host, client);
         this.awaitsContact = awaitsContact;
         this.startTicks = startTicks;
         this.aloneNanos = host.nanos();
@@ -50,6 +60,39 @@ final class StoreContext {
             aloneNanos = host.nanos();
         }
         return host.hasElapsed(DISCOVERY, sinceNanos) && host.hasElapsed(DISCOVERY, aloneNanos);
+    }
+
+    /** Whether a store that seems offline may merely not have been heard of since this node met its group. */
+    boolean hasJustJoined() {
+        return !hasDiscovered(aloneNanos) || !host.hasElapsed(ORDER_WAIT, aloneNanos);
+    }
+
+    /** Whether a store is online, and has not failed for {@link #ORDER_WAIT}. Any thread. */
+    boolean isResponsive(KnownStore store) {
+        return store.online() && !failures.hasFailedFor(store, ORDER_WAIT);
+    }
+
+    /** As {@link StoreCatalog#isAwaited}, but a store that keeps failing counts as offline. */
+    boolean isAwaited(KnownStore store) {
+        return catalog.isAwaited(store)
+                && !failures.hasFailedFor(store, host.settings().storeWait());
+    }
+
+    /** Sends one request to several stores at once. The responses are in their order. */
+    void askAll(List<KnownStore> stores, StoreMessage request, Consumer<List<StoreMessage>> done) {
+        Map<Integer, StoreMessage> responses = new TreeMap<>();
+        for (int i = 0; i < stores.size(); i++) {
+            int index = i;
+            client.ask(stores.get(i), request, response -> {
+                responses.put(index, response);
+                if (responses.size() == stores.size()) {
+                    done.accept(List.copyOf(responses.values()));
+                }
+            });
+        }
+        if (stores.isEmpty()) {
+            done.accept(List.of());
+        }
     }
 
     void add(Activity activity) {
@@ -71,6 +114,7 @@ final class StoreContext {
     }
 
     void storesChanged() {
+        fence.retain(catalog.all());
         List.copyOf(activities).forEach(Activity::storesChanged);
     }
 

@@ -5,7 +5,11 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The requests to a store, all idempotent, and its responses. The names of types and components are the wire format. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -16,11 +20,23 @@ import java.util.Set;
     @JsonSubTypes.Type(value = StoreMessage.Content.class, name = "content"),
     @JsonSubTypes.Type(value = StoreMessage.Confirm.class, name = "confirm"),
     @JsonSubTypes.Type(value = StoreMessage.Confirmed.class, name = "confirmed"),
+    @JsonSubTypes.Type(value = StoreMessage.RaiseClock.class, name = "raise-clock"),
+    @JsonSubTypes.Type(value = StoreMessage.Clock.class, name = "clock"),
+    @JsonSubTypes.Type(value = StoreMessage.ReadLog.class, name = "read-log"),
+    @JsonSubTypes.Type(value = StoreMessage.LogPage.class, name = "log-page"),
+    @JsonSubTypes.Type(value = StoreMessage.ReadMany.class, name = "read-many"),
+    @JsonSubTypes.Type(value = StoreMessage.Contents.class, name = "contents"),
+    @JsonSubTypes.Type(value = StoreMessage.FindStamps.class, name = "find-stamps"),
+    @JsonSubTypes.Type(value = StoreMessage.FindNumbers.class, name = "find-numbers"),
+    @JsonSubTypes.Type(value = StoreMessage.Found.class, name = "found"),
     @JsonSubTypes.Type(value = StoreMessage.Failed.class, name = "failed")
 })
 sealed interface StoreMessage {
     /** The start time that excludes no message. */
     long ANY_TIME = Long.MIN_VALUE;
+
+    /** The most items in one request. */
+    int BATCH_MAX = 512;
 
     /** Whether this response has only well-formed chunks, and only of what was requested. */
     default boolean answers(StoreMessage request) {
@@ -42,6 +58,20 @@ sealed interface StoreMessage {
                 return pattern == null ? key.equals(topic) : pattern.matches(topic);
             });
         }
+
+        /** Selects the streams to list. The end of a stream may be newer than its time says, if the store has missed it. */
+        Predicate<StreamSummary> filter() {
+            List<TopicFilter> patterns = keys.stream()
+                    .flatMap(key -> Stream.ofNullable(TopicFilter.ofKey(key)))
+                    .toList();
+            return summary -> (keys.contains(summary.stream().topic())
+                            || patterns.stream()
+                                    .anyMatch(pattern ->
+                                            pattern.matches(summary.stream().topic())))
+                    && (summary.micros() >= sinceMicros
+                            || summary.last() > summary.synced().highest()
+                            || always.contains(summary.stream().publisher()));
+        }
     }
 
     /**
@@ -50,6 +80,7 @@ sealed interface StoreMessage {
      * @param revision where the next page starts
      * @param forgottenRevision the highest revision among the expired streams that the store can no longer list
      * @param forgottenMicros their latest publication time
+     * @param clock the store's own later marks and revisions exceed it; 0 from a store that keeps no order
      */
     record Page(
             List<StreamSummary> streams,
@@ -57,7 +88,8 @@ sealed interface StoreMessage {
             boolean more,
             long forgottenRevision,
             long forgottenMicros,
-            StoreEpoch epoch)
+            StoreEpoch epoch,
+            long clock)
             implements StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
@@ -94,8 +126,79 @@ sealed interface StoreMessage {
      * Answers {@link Confirm}.
      *
      * @param failedUpTo the highest number that could not be written; 0 for none
+     * @param clock exceeds the stamps of the synced messages; 0 from a store that keeps no order
      */
-    record Confirmed(NumberRanges synced, long failedUpTo, String cause) implements StoreMessage {}
+    record Confirmed(NumberRanges synced, long failedUpTo, String cause, long clock) implements StoreMessage {}
+
+    /** Makes the store's later stamps exceed a time, and asks for its clock. It does not wait for the disk. */
+    record RaiseClock(long micros) implements StoreMessage {}
+
+    /** Answers {@link RaiseClock}. */
+    record Clock(long micros) implements StoreMessage {}
+
+    /**
+     * Reads the {@link StoreLog} of the streams that a listing would include.
+     *
+     * @param clock as in {@link RaiseClock}
+     */
+    record ReadLog(ListStreams streams, long afterStamp, long clock) implements StoreMessage {}
+
+    /** A mark of the {@link StoreLog}. Its stream is an index into {@link LogPage#streams}. */
+    record Mark(int stream, long last, long stamp) {}
+
+    /**
+     * Answers {@link ReadLog}.
+     *
+     * @param marks in the order of their stamps
+     * @param upTo where the next page starts; the store's clock if there are no more
+     */
+    record LogPage(List<StreamSummary> streams, List<Mark> marks, long upTo, boolean more) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ReadLog read
+                    && (!more || upTo > read.afterStamp())
+                    && streams.stream()
+                            .allMatch(summary ->
+                                    read.streams().covers(summary.stream().topic()))
+                    && marks.stream()
+                            .allMatch(mark -> mark.stream() >= 0
+                                    && mark.stream() < streams.size()
+                                    && mark.stamp() > 0
+                                    && mark.last() > 0
+                                    && mark.last() <= streams.get(mark.stream()).last());
+        }
+    }
+
+    /** Performs as many of the reads as fit one response. */
+    record ReadMany(List<Read> reads) implements StoreMessage {}
+
+    /** Answers the first reads of a {@link ReadMany}. */
+    record Contents(List<Content> contents) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ReadMany many
+                    && contents.size() <= many.reads().size()
+                    && IntStream.range(0, contents.size())
+                            .allMatch(i -> contents.get(i).answers(many.reads().get(i)));
+        }
+    }
+
+    /** Asks for the stamp of the first message that each read wants. */
+    record FindStamps(List<Read> reads) implements StoreMessage {}
+
+    /** Asks for the number of each stream's last message with at most this stamp. */
+    record FindNumbers(List<StreamKey> streams, long stamp) implements StoreMessage {}
+
+    /** Answers {@link FindStamps} and {@link FindNumbers}, with 0 where there is no such message. */
+    record Found(List<Long> values) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            int asked = request instanceof FindStamps stamps
+                    ? stamps.reads().size()
+                    : request instanceof FindNumbers numbers ? numbers.streams().size() : -1;
+            return values.size() == asked && values.stream().allMatch(Objects::nonNull);
+        }
+    }
 
     /** Answers any request, and stands in for a response that did not arrive. */
     record Failed(String cause) implements StoreMessage {}

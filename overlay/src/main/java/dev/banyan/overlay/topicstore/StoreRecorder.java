@@ -6,6 +6,8 @@ import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import dev.banyan.overlay.live.core.TopicFilter;
 import java.util.List;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,13 +19,16 @@ final class StoreRecorder implements ChunkFeed.Receiver {
 
     private final StoreHost host;
     private final TopicStore store;
+    private final BiConsumer<StreamKey, Runnable> admission;
     private final TopicFilter pattern;
     private @Nullable ChunkFeed feed;
     private long unsyncedBytes;
     private String lastFailure = "";
     private boolean left;
 
-    StoreRecorder(StoreHost host, TopicStore store, TopicFilter pattern) {
+    /** @param admission runs each write, in order; see {@link ClockHandshake#submit} */
+    StoreRecorder(StoreHost host, TopicStore store, BiConsumer<StreamKey, Runnable> admission, TopicFilter pattern) {
+        this.admission = admission;
         this.host = host;
         this.store = store;
         this.pattern = pattern;
@@ -48,7 +53,7 @@ final class StoreRecorder implements ChunkFeed.Receiver {
     @Override
     public void received(StreamKey stream, Chunk chunk) {
         unsyncedBytes += chunk.bytes().length;
-        store.write(List.of(StoreUpdate.received(stream, chunk)), synced -> {
+        write(StoreUpdate.received(stream, chunk), synced -> {
             unsyncedBytes -= chunk.bytes().length;
             if (feed != null) {
                 feed.grant();
@@ -68,8 +73,12 @@ final class StoreRecorder implements ChunkFeed.Receiver {
 
     private void reached(StreamKey stream, long last, boolean closed) {
         if (last > 0) {
-            store.write(List.of(StoreUpdate.reached(stream, last, closed)), synced -> {});
+            write(StoreUpdate.reached(stream, last, closed), synced -> {});
         }
+    }
+
+    private void write(StoreUpdate update, Consumer<Boolean> done) {
+        admission.accept(update.stream(), () -> store.write(List.of(update), done));
     }
 
     @Override

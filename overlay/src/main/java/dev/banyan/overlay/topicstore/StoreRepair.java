@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Copies from one other store what this one lacks. The revision advances only when a whole page is synced, so a failure repeats the page. */
+/** Copies from one other store the marks, and then the messages, that this one lacks. The revision advances only when a whole page is synced, so a failure repeats the page. */
 final class StoreRepair {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -46,25 +46,57 @@ final class StoreRepair {
     }
 
     private void resume() {
+        if (peer.keepsOrder()) {
+            store.access(database -> database.marksCopiedFrom(peer), this::readLog, cause -> pause(this::resume));
+        } else {
+            resumeListing();
+        }
+    }
+
+    /** The request and the response also keep the two clocks in step. */
+    private void readLog(long stamp) {
+        client.ask(
+                peer, new StoreMessage.ReadLog(listing(0), stamp, store.clock().next()), response -> {
+                    if (!(response instanceof StoreMessage.LogPage page)) {
+                        pause(this::resume);
+                    } else if (page.marks().isEmpty() && !page.more()) {
+                        store.clock().observe(page.upTo());
+                        resumeListing();
+                    } else {
+                        store.access(
+                                database -> {
+                                    database.copyMarks(peer, page);
+                                    return page.more() ? (Runnable) () -> readLog(page.upTo()) : this::resumeListing;
+                                },
+                                Runnable::run,
+                                cause -> pause(this::resume));
+                    }
+                });
+    }
+
+    private void resumeListing() {
         store.access(database -> database.copiedFrom(peer), this::list, cause -> pause(this::resume));
+    }
+
+    private StoreMessage.ListStreams listing(long revision) {
+        List<String> keys = host.settings().patterns().stream()
+                .map(pattern -> new TopicFilter(pattern).key())
+                .toList();
+        return new StoreMessage.ListStreams(keys, revision, StoreMessage.ANY_TIME, Set.of(), true);
     }
 
     private void list(long revision) {
         listedAfter = revision;
-        List<String> keys = host.settings().patterns().stream()
-                .map(pattern -> new TopicFilter(pattern).key())
-                .toList();
-        client.ask(
-                peer, new StoreMessage.ListStreams(keys, revision, StoreMessage.ANY_TIME, Set.of(), true), response -> {
-                    if (!(response instanceof StoreMessage.Page page) || page.revision() == revision) {
-                        pause(this::resume);
-                    } else if (page.more()) {
-                        copy(page);
-                    } else {
-                        // The newest messages are probably on their way here.
-                        pause(() -> copy(page));
-                    }
-                });
+        client.ask(peer, listing(revision), response -> {
+            if (!(response instanceof StoreMessage.Page page) || page.revision() == revision) {
+                pause(this::resume);
+            } else if (page.more()) {
+                copy(page);
+            } else {
+                // The newest messages are probably on their way here.
+                pause(() -> copy(page));
+            }
+        });
     }
 
     private void copy(StoreMessage.Page page) {
@@ -104,7 +136,9 @@ final class StoreRepair {
         Hole hole = holes.poll();
         if (hole == null) {
             store.access(
-                    database -> database.copied(peer, listedAfter, revision), this::list, cause -> pause(this::resume));
+                    database -> database.copied(peer, listedAfter, revision),
+                    copied -> resume(),
+                    cause -> pause(this::resume));
             return;
         }
         client.ask(

@@ -26,8 +26,45 @@ final class StoreSchema {
     /** Version 2 adds the checksums, because SQLite has none. The chunks of version 1 stay without. */
     private static final String ADD_CHECKSUMS = "ALTER TABLE chunks ADD COLUMN checksum INTEGER;";
 
+    /**
+     * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. Of the expired messages of a stream, the last mark
+     * remains, which places their gap.
+     */
+    private static final String ADD_ORDER = """
+    CREATE TABLE topics (id INTEGER PRIMARY KEY, name TEXT UNIQUE);
+    INSERT INTO topics (name) SELECT DISTINCT topic FROM streams;
+    CREATE INDEX topic_changes ON streams (topic, revision);
+    CREATE TABLE marks (stream INTEGER, last INTEGER, stamp INTEGER, topic INTEGER,
+        PRIMARY KEY (stream, last)) WITHOUT ROWID;
+    INSERT OR IGNORE INTO marks
+        SELECT stream, last, min(stamp) OVER (PARTITION BY stream ORDER BY last DESC), topic FROM (
+            SELECT chunks.stream, chunks.last, topics.id AS topic,
+                stored * 1000 + row_number() OVER (PARTITION BY stored ORDER BY chunks.id) AS stamp
+            FROM chunks JOIN streams ON streams.id = chunks.stream JOIN topics ON topics.name = streams.topic);
+    INSERT OR IGNORE INTO marks SELECT streams.id, expired, streams.id, topics.id
+        FROM streams JOIN topics ON topics.name = streams.topic WHERE expired > 0
+        AND NOT EXISTS (SELECT 1 FROM marks WHERE stream = streams.id AND marks.last < expired);
+    INSERT OR IGNORE INTO marks SELECT streams.id, last,
+        max(revision, coalesce((SELECT max(stamp) FROM marks WHERE stream = streams.id), 0)), topics.id
+        FROM streams JOIN topics ON topics.name = streams.topic WHERE last > 0;
+    CREATE TABLE peer_logs (node TEXT PRIMARY KEY, scope TEXT, stamp INTEGER) WITHOUT ROWID;
+    CREATE INDEX log ON marks (stamp);
+    CREATE INDEX topic_log ON marks (topic, stamp);
+    CREATE TRIGGER new_topic AFTER INSERT ON streams BEGIN
+        INSERT OR IGNORE INTO topics (name) VALUES (new.topic);
+    END;
+    CREATE TRIGGER expired_marks AFTER UPDATE OF expired ON streams WHEN new.expired > old.expired BEGIN
+        DELETE FROM marks WHERE stream = new.id
+            AND last < (SELECT max(last) FROM marks WHERE stream = new.id AND last <= new.expired);
+    END;
+    CREATE TRIGGER forgotten_marks AFTER DELETE ON streams BEGIN
+        DELETE FROM marks WHERE stream = old.id;
+        DELETE FROM topics WHERE name = old.topic AND NOT EXISTS (SELECT 1 FROM streams WHERE topic = old.topic);
+    END;
+    """;
+
     /** The script at index i turns version i into version i + 1. */
-    private static final List<String> MIGRATIONS = List.of(CREATE, ADD_CHECKSUMS);
+    private static final List<String> MIGRATIONS = List.of(CREATE, ADD_CHECKSUMS, ADD_ORDER);
 
     private StoreSchema() {}
 

@@ -44,6 +44,7 @@ final class StoreService {
     private final StoreCalls calls;
     private final StoreContext context;
     private final DurableSurvey survey;
+    private final @Nullable ClockHandshake handshake;
     private final List<StoreRecorder> recorders = new ArrayList<>();
     private final Map<KnownStore, StoreRepair> repairs = new HashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -87,11 +88,13 @@ final class StoreService {
                         address,
                         settings.patterns(),
                         settings.maxAge().toMillis(),
-                        0))
+                        0,
+                        KnownStore.PROTOCOL))
                 : Optional.empty();
         this.calls = new StoreCalls(host, catalog, address, store);
         this.context = new StoreContext(host, catalog, calls, wiring.awaitsContact(), this::startTicks);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
+        this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
         this.blank = catalog.all().isEmpty();
         this.joinedNanos = joinedNanos;
         catalog.online(self.stream().toList());
@@ -118,9 +121,9 @@ final class StoreService {
     void start() {
         table.onChange(change -> host.loop().execute(this::storesChanged));
         host.loop().execute(() -> {
-            if (store != null) {
+            if (store != null && handshake != null) {
                 for (String pattern : host.settings().patterns()) {
-                    recorders.add(new StoreRecorder(host, store, new TopicFilter(pattern)));
+                    recorders.add(new StoreRecorder(host, store, handshake::submit, new TopicFilter(pattern)));
                 }
             }
             tick();
@@ -146,6 +149,7 @@ final class StoreService {
                             && !host.hasElapsed(host.settings().storeWait(), joinedNanos)) {
                         learn("a child", childStores);
                     }
+                    Optional.ofNullable(handshake).ifPresent(ClockHandshake::introduced);
                     return catalog.export(bytesMax);
                 },
                 host.loop());
@@ -153,7 +157,12 @@ final class StoreService {
 
     /** Adds the stores that the parent knows. */
     CompletableFuture<Void> learnFromParent(String parent, byte[] stores) {
-        return CompletableFuture.runAsync(() -> runGuarded(() -> learn(parent, stores)), host.loop());
+        return CompletableFuture.runAsync(
+                () -> runGuarded(() -> {
+                    learn(parent, stores);
+                    Optional.ofNullable(handshake).ifPresent(ClockHandshake::introduced);
+                }),
+                host.loop());
     }
 
     private void learn(String from, byte[] stores) {
@@ -176,6 +185,7 @@ final class StoreService {
                             self.stream())
                     .toList());
             context.storesChanged();
+            Optional.ofNullable(handshake).ifPresent(ClockHandshake::tick);
         }
     }
 
@@ -211,11 +221,9 @@ final class StoreService {
     private void maintain(TopicStore own) {
         own.tick();
         recorders.forEach(StoreRecorder::tick);
-        List<KnownStore> peers = catalog.all().stream()
-                .filter(peer -> peer.online()
-                        && !peer.node().equals(host.node())
-                        && host.settings().patterns().stream()
-                                .anyMatch(pattern -> peer.storesAnyOf(new TopicFilter(pattern).key())))
+        Optional.ofNullable(handshake).ifPresent(ClockHandshake::tick);
+        List<KnownStore> peers = catalog.sharingTopicsWith(host.settings().patterns()).stream()
+                .filter(peer -> peer.online() && !peer.node().equals(host.node()))
                 .toList();
         repairs.keySet().retainAll(peers);
         peers.forEach(peer -> repairs.computeIfAbsent(peer, any -> new StoreRepair(host, own, calls, peer))

@@ -2,7 +2,9 @@ package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.OverlayException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,13 +17,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Waits until enough stores have synced the messages of one publisher. One request per store is outstanding, and its response covers all messages. */
+/**
+ * Waits until enough stores have synced the messages of one publisher, and the others have passed the {@link ClockFence}. One request per store is outstanding,
+ * and its response covers all messages.
+ */
 public final class StoredAcks implements StoreContext.Activity {
     private record Waiting(long from, long to, long sinceNanos, CompletableFuture<Integer> copies) {}
 
+    /**
+     * The results for a range of messages, which wait for the fence.
+     *
+     * @param stamp at least that of the messages; 0 if they have none
+     */
+    private record Decided(long from, long to, long stamp, List<Runnable> results) {}
+
     /** What one run of a store has said. */
     private static final class Replica {
-        StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "");
+        StoreMessage.Confirmed confirmed = new StoreMessage.Confirmed(NumberRanges.NONE, 0, "", 0);
         boolean asked;
 
         /** Why the last request failed, until the next tick repeats it. */
@@ -50,6 +62,14 @@ public final class StoredAcks implements StoreContext.Activity {
     private final AtomicInteger pending = new AtomicInteger();
     private final AtomicBoolean woken = new AtomicBoolean();
     private final Map<KnownStore, Replica> replicas = new LinkedHashMap<>();
+    /** Its results count as {@link #pending}. */
+    private final Deque<Decided> decided = new ArrayDeque<>();
+
+    private final Runnable fenceResponded = this::advance;
+
+    /** The stores whose stamps may be compared with those of this topic. */
+    private List<KnownStore> fenced = List.of();
+
     private boolean active;
     private @Nullable String stopped;
 
@@ -99,13 +119,22 @@ public final class StoredAcks implements StoreContext.Activity {
         List<KnownStore> stores = context.catalog.of(stream.topic());
         replicas.keySet().retainAll(stores);
         stores.forEach(store -> replicas.computeIfAbsent(store, any -> new Replica()));
+        fenced =
+                context
+                        .catalog
+                        .sharingTopicsWith(stores.stream()
+                                .flatMap(store -> store.patterns().stream())
+                                .toList())
+                        .stream()
+                        .filter(store -> store.online() && store.keepsOrder())
+                        .toList();
         advance();
     }
 
     @Override
     public void tick() {
         advance();
-        if (line.isEmpty()) {
+        if (line.isEmpty() && decided.isEmpty()) {
             active = false;
             context.remove(this);
         }
@@ -121,14 +150,39 @@ public final class StoredAcks implements StoreContext.Activity {
 
     private void advance() {
         List<Runnable> results = new ArrayList<>();
+        long from = Long.MAX_VALUE;
+        long to = 0;
         while (!line.isEmpty() && decide(line.element(), results)) {
-            line.remove();
-            pending.decrementAndGet();
+            from = Math.min(from, line.element().from());
+            to = line.remove().to();
         }
         if (!results.isEmpty()) {
-            callbacks.execute(() -> results.forEach(Runnable::run));
+            long stamp = replicas.values().stream()
+                    .mapToLong(replica -> replica.confirmed.clock())
+                    .max()
+                    .orElse(0);
+            decided.add(new Decided(from, to, stamp, results));
+        }
+        while (!decided.isEmpty() && (stopped != null || hasPassedFence(decided.element()))) {
+            List<Runnable> released = decided.remove().results();
+            pending.addAndGet(-released.size());
+            callbacks.execute(() -> released.forEach(Runnable::run));
         }
         replicas.forEach(this::ask);
+    }
+
+    /** A store that has the messages stamps later ones higher anyway. */
+    private boolean hasPassedFence(Decided messages) {
+        // Asking for the newest stamp lets all that wait share the request.
+        long newest = Math.max(messages.stamp(), decided.getLast().stamp());
+        boolean passed = true;
+        for (KnownStore store : fenced) {
+            Replica replica = replicas.get(store);
+            if (replica == null || !replica.confirmed.synced().contains(messages.from(), messages.to())) {
+                passed &= context.fence.hasPassed(store, messages.stamp(), newest, fenceResponded);
+            }
+        }
+        return passed;
     }
 
     private boolean decide(Waiting waiting, List<Runnable> results) {

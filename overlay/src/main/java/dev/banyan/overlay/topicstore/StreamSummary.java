@@ -9,6 +9,7 @@ import java.util.List;
  * @param synced the messages that the store has synced, including those that have expired since
  * @param last the highest number that is known to exist
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
+ * @param stamp of the last message, see {@link StoreLog}; 0 from a store that keeps no order
  * @param content all stored messages, if they are few and were requested
  */
 record StreamSummary(
@@ -18,10 +19,17 @@ record StreamSummary(
         long last,
         boolean closed,
         long micros,
+        long stamp,
         List<Chunk> content) {
     static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
-    StreamSummary with(List<Chunk> chunks) {
-        return new StreamSummary(stream, revision, synced, last, closed, micros, chunks);
+    StreamSummary reaching(long number) {
+        return number <= last
+                ? this
+                : new StreamSummary(stream, revision, synced, number, closed, micros, stamp, content);
+    }
+
+    StreamSummary with(long lastStamp, List<Chunk> chunks) {
+        return new StreamSummary(stream, revision, synced, last, closed, micros, lastStamp, chunks);
     }
 }

@@ -71,13 +71,21 @@ final class TopicStore {
     static TopicStore open(StoreHost host) {
         try {
             return new TopicStore(
-                    host, new MessageDatabase(new Sqlite(host.createPath("messages.db")), host.settings()));
+                    host,
+                    new MessageDatabase(
+                            new Sqlite(host.createPath("messages.db")),
+                            host.settings(),
+                            new StoreClock(host.nanoClock(), host.millisClock())));
         } catch (IOException | SQLException e) {
             throw new OverlayException(
                     "cannot open the store for banyan.topic.durable"
                             + host.directory().map(path -> " in " + path).orElse("") + ": " + e.getMessage(),
                     e);
         }
+    }
+
+    StoreClock clock() {
+        return database.clock();
     }
 
     long id() {
@@ -197,6 +205,17 @@ final class TopicStore {
             access(stored -> stored.list(list, run, host.millis()), response, failed);
         } else if (request instanceof StoreMessage.Read read) {
             access(stored -> stored.read(read), response, failed);
+        } else if (request instanceof StoreMessage.ReadMany reads) {
+            access(stored -> stored.read(reads), response, failed);
+        } else if (request instanceof StoreMessage.ReadLog read) {
+            access(stored -> stored.readLog(read), response, failed);
+        } else if (request instanceof StoreMessage.FindStamps find) {
+            access(stored -> stored.findStamps(find), response, failed);
+        } else if (request instanceof StoreMessage.FindNumbers find) {
+            access(stored -> stored.findNumbers(find), response, failed);
+        } else if (request instanceof StoreMessage.RaiseClock raise) {
+            clock().observe(raise.micros());
+            host.loop().execute(() -> response.accept(new StoreMessage.Clock(clock().next())));
         } else if (request instanceof StoreMessage.Confirm confirm) {
             Waiter waiter = new Waiter(confirm, host.nanos(), response);
             disk.execute(() -> {
@@ -222,7 +241,7 @@ final class TopicStore {
             }
             host.loop()
                     .execute(() -> waiter.response()
-                            .accept(new StoreMessage.Confirmed(synced, failed.upTo(), failed.cause())));
+                            .accept(new StoreMessage.Confirmed(synced, failed.upTo(), failed.cause(), clock().next())));
         } catch (SQLException | RuntimeException e) {
             host.loop().execute(() -> waiter.response().accept(new StoreMessage.Failed(report(e))));
         }

@@ -68,8 +68,13 @@ final class StoreRig implements AutoCloseable {
         Sqlite sql = new Sqlite(Files.createTempFile(directory, "with ?#% " + node, ".db"));
         sql.script("PRAGMA synchronous = OFF");
         connections.put(node, sql);
-        databases.put(node, new MessageDatabase(sql, context.host.settings()));
+        databases.put(node, open(sql));
         stores.put(node, new TopicStore(context.host, databases.get(node)));
+    }
+
+    MessageDatabase open(Sqlite sql) throws Exception {
+        return new MessageDatabase(
+                sql, context.host.settings(), new StoreClock(context.host.nanoClock(), context.host.millisClock()));
     }
 
     StoreRecorder recorder(String node, LiveStreams streams) {
@@ -85,6 +90,7 @@ final class StoreRig implements AutoCloseable {
                         host.nanoClock(),
                         host.millisClock()),
                 stores.get(node),
+                (stream, write) -> write.run(),
                 new TopicFilter("orders.>"));
     }
 
@@ -99,7 +105,8 @@ final class StoreRig implements AutoCloseable {
                 TopicFilter.INTERNAL_PREFIX + node,
                 List.of("orders.>"),
                 MAX_AGE.toMillis(),
-                0);
+                0,
+                KnownStore.PROTOCOL);
     }
 
     void online(String... nodes) {

@@ -268,7 +268,7 @@ class StreamMergerTest {
 
         subscribe(ALL);
 
-        assertThat(heard).containsExactly("1:gap to 1", "2:1", "replayed");
+        assertThat(heard).containsExactly("2:1", "1:gap to 1", "replayed");
     }
 
     @Test

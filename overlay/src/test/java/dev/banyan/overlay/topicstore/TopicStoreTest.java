@@ -171,7 +171,7 @@ class TopicStoreTest {
         "a.>,b.>,false,false"
     })
     void patternsAreComparedByTheirTopics(String stored, String wanted, boolean any, boolean all) {
-        KnownStore store = new KnownStore("a", 1, "", List.of(stored), 1, 0);
+        KnownStore store = new KnownStore("a", 1, "", List.of(stored), 1, 0, 0);
 
         assertThat(store.storesAnyOf(new TopicFilter(wanted).key())).isEqualTo(any);
         assertThat(store.storesAllOf(new TopicFilter(wanted).key())).isEqualTo(all);
@@ -183,7 +183,7 @@ class TopicStoreTest {
         try (InputStream stored = new GZIPInputStream(getClass().getResourceAsStream("messages-1.db.gz"))) {
             Files.copy(stored, file);
         }
-        try (MessageDatabase database = new MessageDatabase(new Sqlite(file), rig.context.host.settings())) {
+        try (MessageDatabase database = rig.open(new Sqlite(file))) {
             assertThat(read(database).get(0).bytes()).isEqualTo(chunk(1, 3, 5).bytes());
             assertThat(database.synced(stream(1))).isEqualTo(NumberRanges.NONE.plus(1, 3));
         }
@@ -191,10 +191,9 @@ class TopicStoreTest {
 
     @Test
     void refusesADatabaseOfALaterVersion() throws Exception {
-        rig.connections.get("a").script("PRAGMA user_version = 3");
+        rig.connections.get("a").script("PRAGMA user_version = 4");
 
-        assertThatThrownBy(() -> new MessageDatabase(rig.connections.get("a"), rig.context.host.settings()))
-                .hasMessageContaining("format version 3");
+        assertThatThrownBy(() -> rig.open(rig.connections.get("a"))).hasMessageContaining("format version 4");
     }
 
     @Test
@@ -291,8 +290,8 @@ class TopicStoreTest {
 
     @Test
     void anInvalidStoreIsNeitherAnnouncedNorLearned() throws Exception {
-        List<KnownStore> invalid =
-                List.of(new KnownStore("c", 1, TopicFilter.INTERNAL_PREFIX + "c", List.of("a..b"), Long.MAX_VALUE, 0));
+        List<KnownStore> invalid = List.of(
+                new KnownStore("c", 1, TopicFilter.INTERNAL_PREFIX + "c", List.of("a..b"), Long.MAX_VALUE, 0, 0));
         rig.context.catalog.online(invalid);
         rig.context.catalog.learn(
                 Encoding.encode(TopicCodec.json(StoreCatalog.Saved.class), new StoreCatalog.Saved(1, invalid)));
