@@ -24,6 +24,7 @@ public final class ListenOptions {
     private boolean resumes;
     private Optional<String> durableName = Optional.empty();
     private Optional<BiConsumer<Delivery<?>, Exception>> errorHandler = Optional.empty();
+    private Optional<DeliveryLimit> deliveryLimit = Optional.empty();
 
     private ListenOptions(SubscribeOptions basic) {
         this.basic = Objects.requireNonNull(basic, "options");
@@ -37,6 +38,7 @@ public final class ListenOptions {
         copy.resumes = resumes;
         copy.durableName = durableName;
         copy.errorHandler = errorHandler;
+        copy.deliveryLimit = deliveryLimit;
         return copy;
     }
 
@@ -116,6 +118,11 @@ public final class ListenOptions {
         return durableName;
     }
 
+    /** Returns the limit on the deliveries of one message. */
+    public Optional<DeliveryLimit> deliveryLimit() {
+        return deliveryLimit;
+    }
+
     /** Returns the handler for the exceptions of the listener. */
     public Optional<BiConsumer<Delivery<?>, Exception>> errorHandler() {
         return errorHandler;
@@ -145,7 +152,24 @@ public final class ListenOptions {
     }
 
     /**
-     * Returns a copy whose listener survives an exception. The handler runs on the listener's thread, and the delivery then counts as processed. If the
+     * Returns a copy that moves a message to a dead-letter topic once it has been delivered {@code attempts} times without being processed.
+     * An attempt is recorded before the delivery, so it also counts if the process crashes. A listener that throws gets the message again
+     * after a pause. A source emits nothing further until its message is {@linkplain Subscription#acknowledge acknowledged}.
+     *
+     * @throws IllegalArgumentException if there is no durable name yet, or {@link DeliveryLimit} rejects an argument
+     */
+    public ListenOptions withDeliveryLimit(int attempts, String deadLetterTopic) {
+        if (durableName.isEmpty()) {
+            throw new IllegalArgumentException("a delivery limit requires a durable name; set that first");
+        }
+        ListenOptions copy = copy();
+        copy.deliveryLimit = Optional.of(new DeliveryLimit(attempts, deadLetterTopic));
+        return copy;
+    }
+
+    /**
+     * Returns a copy whose listener survives an exception. The handler runs on the listener's thread, and the delivery then counts as processed,
+     * unless a {@linkplain #withDeliveryLimit delivery limit} repeats it. If the
      * handler throws, the subscription ends. Sources do not use it.
      */
     public ListenOptions onError(BiConsumer<Delivery<?>, Exception> handler) {

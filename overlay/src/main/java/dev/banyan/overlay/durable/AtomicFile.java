@@ -271,7 +271,7 @@ public final class AtomicFile {
     }
 
     /**
-     * Replaces a file atomically for its readers, but not durably. Only for a cache, which detects damage and downloads the entry again.
+     * Replaces a file atomically for its readers, but not durably. Only for a cache, or other content whose damage is detected and whose loss is harmless.
      *
      * @param temporary a file of this call alone, in the same directory; it is gone afterwards
      */

@@ -128,11 +128,19 @@ final class ListenerSubscription<T> implements Subscription {
         try {
             listener.accept(reader.topic(), delivery);
         } catch (Exception e) {
-            if (errorHandler.isEmpty()) {
+            if (errorHandler.isPresent()) {
+                errorHandler.get().accept(delivery, e);
+            } else if (reader.retries(delivery)) {
+                LOG.warn("a listener has failed on a message of topic {}", reader.topic(), e);
+            } else {
                 throw e;
             }
-            errorHandler.get().accept(delivery, e);
+            if (reader.retries(delivery)) {
+                reader.retry();
+                return;
+            }
         }
+        reader.acknowledge(delivery);
     }
 
     /** Tells all there is. The reader has this called again when there is more, never before this has returned. */
@@ -143,7 +151,6 @@ final class ListenerSubscription<T> implements Subscription {
                 Delivery<T> next = reader.next();
                 if (next != null) {
                     deliver(next);
-                    reader.acknowledge(next);
                 } else if (reader.isClosed()) {
                     break;
                 } else {

@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +68,7 @@ final class Reception<T> {
     private Map<PublisherId, Long> processed = Map.of();
     private Optional<Instant> since = Optional.empty();
     private ObjLongConsumer<PublisherId> forOthers = (publisher, number) -> {};
+    private @Nullable Consumer<DeadLetters.Original> originals;
     private long workedOffBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
@@ -95,6 +97,11 @@ final class Reception<T> {
     /** Sets who gets the numbers of the messages that are addressed to other members. */
     void onForOthers(ObjLongConsumer<PublisherId> listener) {
         forOthers = listener;
+    }
+
+    /** Sets who gets a copy of each message before it is decoded. A value that cannot be decoded then always becomes a gap. */
+    void onOriginal(Consumer<DeadLetters.Original> listener) {
+        originals = listener;
     }
 
     /** Bytes of all deliveries that were read; what is kept of a message that has come in part counts as read. */
@@ -190,6 +197,12 @@ final class Reception<T> {
                 forOthers.accept(reading.publisher, reader.number());
                 return null;
             }
+            if (originals != null) {
+                byte[] copy = new byte[body.remaining()];
+                body.get(body.position(), copy);
+                originals.accept(new DeadLetters.Original(
+                        reading.stream.topic(), reading.publisher, reader.number(), headers, copy));
+            }
             T value = codec.decode(body);
             if (value == null) {
                 throw new IOException("the codec returned null");
@@ -197,7 +210,7 @@ final class Reception<T> {
             return new Delivery.Message<>(value, reading.publisher, reader.number(), instant(reader.micros()), headers);
         } catch (IOException | BadMessageException | RuntimeException e) {
             OverlayException undecodable = bad(reading, reader.number(), "cannot be decoded", e);
-            if (!goesOn.test(undecodable)) {
+            if (originals == null && !goesOn.test(undecodable)) {
                 throw undecodable;
             }
             return missing(reading, reader.number(), Delivery.Gap.Reason.UNDECODABLE);

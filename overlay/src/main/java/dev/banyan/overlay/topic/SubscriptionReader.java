@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topic;
 
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.SubscribeOptions;
@@ -31,10 +32,12 @@ final class SubscriptionReader<T> {
 
     private final TopicWiring wiring;
     private final int bufferBytes;
+    private final Runnable wake;
     private final Inbox inbox;
     private final Reception<T> reception;
     private volatile @Nullable IncomingStreams incoming;
     private volatile @Nullable StoredSubscription durable;
+    private volatile @Nullable DeliveryLimiter<T> limiter;
     private volatile long grantedBytes;
     private long grantedNanos;
 
@@ -44,6 +47,7 @@ final class SubscriptionReader<T> {
      */
     SubscriptionReader(TopicWiring wiring, TopicCodec<T> codec, Predicate<OverlayException> goesOn, Runnable wake) {
         this.wiring = wiring;
+        this.wake = wake;
         this.bufferBytes = wiring.settings().subscriberBufferBytes();
         this.inbox = new Inbox(wiring.runtime().callbacks(), wake);
         this.reception = new Reception<>(codec, wiring.settings(), wiring.addressees(), goesOn);
@@ -72,9 +76,22 @@ final class SubscriptionReader<T> {
         } else {
             reception.onForOthers(replay::skipped);
             durable = options.durableName().isPresent() ? replay : null;
+            options.deliveryLimit()
+                    .ifPresent(limit -> limit(limit, options.durableName().orElseThrow(), replay));
             incoming = replay;
         }
         grant();
+    }
+
+    private void limit(DeliveryLimit limit, String name, StoredSubscription replay) {
+        DeadLetters deadLetters = new DeadLetters(wiring, limit.deadLetterTopic(), name);
+        DeliveryLimiter<T> created = new DeliveryLimiter<>(
+                limit,
+                new DeliveryLimiter.Wiring(replay, deadLetters, wiring.runtime().callbacks(), wake));
+        reception.onOriginal(created::read);
+        replay.aborted()
+                .thenRunAsync(() -> created.stop(false), wiring.runtime().callbacks());
+        limiter = created;
     }
 
     /** Publishers that closed before the retention have left no trace, so there can be no gap for them. */
@@ -112,6 +129,11 @@ final class SubscriptionReader<T> {
      */
     @Nullable
     Delivery<T> next() {
+        DeliveryLimiter<T> limited = limiter;
+        return limited == null ? read() : limited.next(this::read);
+    }
+
+    private @Nullable Delivery<T> read() {
         while (true) {
             Delivery<T> next = reception.next();
             grant();
@@ -147,6 +169,22 @@ final class SubscriptionReader<T> {
     /** Has {@link #next} called, where it then finds the end behind what it was told before. Any thread. */
     void end() {
         inbox.closed("it was cancelled", false);
+        stopLimiter(false);
+    }
+
+    /** See {@link DeliveryLimiter#stop}. Any thread. */
+    void stopLimiter(boolean orderly) {
+        Optional.ofNullable(limiter).ifPresent(limited -> limited.stop(orderly));
+    }
+
+    /** Whether a delivery that has failed is made again. */
+    boolean retries(Delivery<T> delivery) {
+        return limiter != null && delivery instanceof Delivery.Message<T>;
+    }
+
+    /** Makes the last delivery again, if {@link #retries} allows it. */
+    void retry() {
+        Objects.requireNonNull(limiter).retry();
     }
 
     /** Has the subscription end after all that the node has received. Any thread, after {@link #open}. */
@@ -168,6 +206,10 @@ final class SubscriptionReader<T> {
         StoredSubscription named = durable;
         if (named != null) {
             named.acknowledge(delivery);
+            DeliveryLimiter<T> limited = limiter;
+            if (limited != null) {
+                limited.acknowledged(delivery);
+            }
         }
     }
 
@@ -204,6 +246,7 @@ final class SubscriptionReader<T> {
 
     /** Ends the subscription, and gives back what was not read. */
     void close() {
+        stopLimiter(false);
         if (incoming != null) {
             incoming.cancel();
         }

@@ -101,6 +101,7 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
 
         @Override
         public void cancel() {
+            reader.stopLimiter(true);
             end.invoke(NotUsed.getInstance());
         }
 

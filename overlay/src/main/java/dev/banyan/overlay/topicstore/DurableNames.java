@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -40,6 +41,7 @@ final class DurableNames {
     private final Map<String, ReadPosition> positions = new TreeMap<>();
     private final Map<String, String> unreadable = new TreeMap<>();
     private final Set<String> inUse = new HashSet<>();
+    private final Map<String, DeliveryAttempts> attempts = new ConcurrentHashMap<>();
     private boolean saving;
     private boolean failing;
     private long nextSaveNanos;
@@ -80,6 +82,15 @@ final class DurableNames {
 
     boolean isInUse(String name) {
         return inUse.contains(name);
+    }
+
+    /** Returns the attempts of a name that is in use. Any thread. */
+    DeliveryAttempts attempts(String name) {
+        return attempts.computeIfAbsent(name, any -> new DeliveryAttempts(attemptsFile(name), disk));
+    }
+
+    private Path attemptsFile(String name) {
+        return host.directory().orElseThrow().resolve(DIRECTORY).resolve(name + ".attempts");
     }
 
     private void checkUnused(String name) {
@@ -149,8 +160,10 @@ final class DurableNames {
             existed.complete(false);
             return;
         }
+        attempts.remove(name);
         disk.execute(() -> {
             try {
+                Files.deleteIfExists(attemptsFile(name));
                 file(name).delete();
                 existed.complete(true);
             } catch (IOException e) {

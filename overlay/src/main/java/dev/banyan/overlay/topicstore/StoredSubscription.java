@@ -1,15 +1,18 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.DeliveryLimit;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.live.IncomingStreams;
 import dev.banyan.overlay.live.core.EndCause;
 import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.StartAt;
+import dev.banyan.overlay.live.core.TopicFilter;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -26,6 +29,7 @@ public final class StoredSubscription implements IncomingStreams {
     private final Events events = new Events();
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final CompletableFuture<Void> aborted = new CompletableFuture<>();
     private @Nullable ReadPosition position;
     private @Nullable StartBaseline baseline;
     private @Nullable StreamMerger merger;
@@ -59,6 +63,9 @@ public final class StoredSubscription implements IncomingStreams {
             }
             return;
         }
+        if (!hasDeadLetterStore()) {
+            return;
+        }
         Optional<String> name = request.options().durableName();
         if (name.filter(names::isInUse).isPresent() && !context.host.hasElapsed(HANDOVER, openedNanos)) {
             return;
@@ -79,6 +86,37 @@ public final class StoredSubscription implements IncomingStreams {
         } else {
             create(opened);
         }
+    }
+
+    /** Ends the subscription if its dead letters would be lost, or would be delivered to it again. */
+    private boolean hasDeadLetterStore() {
+        String topic = request.options()
+                .deliveryLimit()
+                .map(DeliveryLimit::deadLetterTopic)
+                .orElse(null);
+        if (topic == null) {
+            return true;
+        }
+        if (TopicFilter.selects(request.key(), topic)) {
+            close("it includes its dead-letter topic " + topic + "; choose a topic outside the subscription", true);
+        } else if (!context.catalog.of(topic).isEmpty()) {
+            return true;
+        } else if (context.hasDiscovered(openedNanos)) {
+            close(
+                    "no node stores its dead-letter topic " + topic + "; add it to banyan.topic.durable on some node",
+                    true);
+        }
+        return false;
+    }
+
+    /** Returns the delivery attempts of the durable name. Any thread, once the subscription has delivered something. */
+    public DeliveryAttempts attempts() {
+        return names.attempts(request.options().durableName().orElseThrow());
+    }
+
+    /** Completes when the subscription ends for another reason than {@link #drain}. Its stages must not block. */
+    public CompletionStage<Void> aborted() {
+        return aborted;
     }
 
     /** A name is on disk before its subscription is ready, so that a crash cannot move its start. */
@@ -134,6 +172,9 @@ public final class StoredSubscription implements IncomingStreams {
             merger.flush();
         }
         request.listener().closed(reason, failure);
+        if (failure || !liveDrained) {
+            aborted.complete(null);
+        }
     }
 
     @Override

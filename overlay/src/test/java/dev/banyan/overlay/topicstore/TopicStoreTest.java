@@ -239,6 +239,19 @@ class TopicStoreTest {
     }
 
     @Test
+    void anAttemptIsOnDiskBeforeItsDeliveryAndGoesWithItsName() {
+        DurableNames names = new DurableNames(rig.context.host, Runnable::run);
+        names.create("n", new ReadPosition("orders.eu", StoreMessage.ANY_TIME, Map.of()), () -> {}, cause -> {});
+        names.attempts("n").begin(stream(1).publisher(), 7, 3).join();
+
+        DurableNames restarted = new DurableNames(rig.context.host, Runnable::run);
+        assertThat(restarted.attempts("n").begin(stream(1).publisher(), 6, 3)).isCompletedWithValue(0);
+        assertThat(restarted.attempts("n").begin(stream(1).publisher(), 7, 3)).isCompletedWithValue(1);
+        restarted.delete("n", new CompletableFuture<>());
+        assertThat(restarted.attempts("n").begin(stream(1).publisher(), 7, 3)).isCompletedWithValue(0);
+    }
+
+    @Test
     void aDamagedListInventsNoStore() throws Exception {
         StoreCatalog catalog = new StoreCatalog(rig.context.host, Runnable::run, 0);
         catalog.learn("""

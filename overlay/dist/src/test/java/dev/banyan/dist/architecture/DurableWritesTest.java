@@ -71,7 +71,14 @@ class DurableWritesTest {
     @Test
     void onlyCachesSkipTheSync() {
         assertThat(users(AtomicFile.class, "writeUnsynced"))
-                .containsOnly("CacheLabels", "ContentCache", "DigestFile", "DownloadHistory", "SentVersions");
+                .containsOnly(
+                        "CacheLabels",
+                        "ContentCache",
+                        "DigestFile",
+                        "DownloadHistory",
+                        "SentVersions",
+                        // Written for every message; a lost count only causes further deliveries.
+                        "DeliveryAttempts");
     }
 
     /** The top-level classes that call or refer to the matching methods. */

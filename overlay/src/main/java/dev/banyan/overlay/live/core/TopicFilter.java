@@ -59,6 +59,12 @@ public record TopicFilter(String text) {
         return key.startsWith(KEY_PREFIX) ? new TopicFilter(key.substring(KEY_PREFIX.length())) : null;
     }
 
+    /** Returns whether a key is a topic's name, or stands for a pattern that matches it. */
+    public static boolean selects(String key, String topic) {
+        TopicFilter pattern = ofKey(key);
+        return pattern == null ? key.equals(topic) : pattern.matches(topic);
+    }
+
     /** Returns a topic name or a pattern's key as it appears in a message to the user. */
     public static String display(String key) {
         return key.startsWith(KEY_PREFIX) ? key.substring(KEY_PREFIX.length()) : key;

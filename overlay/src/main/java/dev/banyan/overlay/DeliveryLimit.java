@@ -1,0 +1,37 @@
+package dev.banyan.overlay;
+
+import java.util.Objects;
+
+/**
+ * Limits how often a durable name is given one message; see {@link ListenOptions#withDeliveryLimit}. A dead letter has the
+ * body and the headers of its original, and the headers that are named here.
+ *
+ * @param attempts the number of deliveries; 2 to 1,000, so that one broken connection never exhausts it
+ * @param deadLetterTopic receives the message afterwards; some node must store it
+ */
+public record DeliveryLimit(int attempts, String deadLetterTopic) {
+    /** The header with the original topic. */
+    public static final String TOPIC = "dead-letter-topic";
+    /** The header with the original publisher. */
+    public static final String PUBLISHER = "dead-letter-publisher";
+    /** The header with the original number. */
+    public static final String NUMBER = "dead-letter-number";
+    /** The header with the number of failed deliveries. */
+    public static final String ATTEMPTS = "dead-letter-attempts";
+    /** The header with the durable name. */
+    public static final String NAME = "dead-letter-name";
+
+    private static final int ATTEMPTS_MAX = 1000;
+
+    /** @throws IllegalArgumentException if the number is out of range, or the topic is blank or has a wildcard */
+    public DeliveryLimit {
+        Objects.requireNonNull(deadLetterTopic, "deadLetterTopic");
+        if (attempts < 2 || attempts > ATTEMPTS_MAX) {
+            throw new IllegalArgumentException("a delivery limit must be 2 to " + ATTEMPTS_MAX + ", was " + attempts);
+        }
+        if (deadLetterTopic.contains("*") || deadLetterTopic.contains(">") || deadLetterTopic.isBlank()) {
+            throw new IllegalArgumentException(
+                    "a dead-letter topic must be one topic, such as dead.orders, was '" + deadLetterTopic + "'");
+        }
+    }
+}

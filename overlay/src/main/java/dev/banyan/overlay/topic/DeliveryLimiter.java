@@ -1,0 +1,214 @@
+package dev.banyan.overlay.topic;
+
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.DeliveryLimit;
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.topicstore.StoredSubscription;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies a {@link DeliveryLimit} to one subscription. Only one message is unacknowledged at a time, so a failure is never
+ * attributed to a message that was merely in flight. Thread-safe.
+ */
+final class DeliveryLimiter<T> {
+    private static final Logger LOG = LoggerFactory.getLogger(DeliveryLimiter.class);
+
+    /** The pause before a listener's next attempt starts with this, and doubles. */
+    private static final long PAUSE_MILLIS_MIN = 100;
+
+    private static final long PAUSE_MILLIS_MAX = 30_000;
+
+    private enum State {
+        /** No message is held. */
+        IDLE,
+        /** The held message waits for its pause, its count or its dead letter. */
+        WAITING,
+        /** The attempt is recorded, and the message may be delivered. */
+        COUNTED,
+        /** The application has the message. */
+        DELIVERED
+    }
+
+    /**
+     * The collaborators.
+     *
+     * @param wake has {@link #next} called again
+     */
+    record Wiring(StoredSubscription subscription, DeadLetters deadLetters, Executor callbacks, Runnable wake) {}
+
+    private final DeliveryLimit limit;
+    private final Wiring wiring;
+    private State state = State.IDLE;
+    private @Nullable Delivery<T> held;
+    private DeadLetters.@Nullable Original original;
+    private int attempt;
+    private boolean parked;
+    private boolean stopped;
+    private @Nullable OverlayException failure;
+
+    DeliveryLimiter(DeliveryLimit limit, Wiring wiring) {
+        this.limit = limit;
+        this.wiring = wiring;
+    }
+
+    /** Keeps the undecoded form of the message that is delivered next. */
+    synchronized void read(DeadLetters.Original message) {
+        original = message;
+    }
+
+    /**
+     * Returns the next delivery, or null as {@link SubscriptionReader#next} does.
+     *
+     * @throws OverlayException if a dead letter was not stored
+     */
+    synchronized @Nullable Delivery<T> next(Supplier<@Nullable Delivery<T>> source) {
+        if (failure != null) {
+            throw failure;
+        }
+        if (stopped) {
+            // They stay unacknowledged, so the next subscription gets them.
+            Delivery<T> discarded;
+            do {
+                discarded = source.get();
+            } while (discarded != null);
+            return null;
+        }
+        if (state == State.COUNTED) {
+            state = State.DELIVERED;
+            return held;
+        }
+        if (state == State.IDLE) {
+            Delivery<T> next = source.get();
+            if (!(next instanceof Delivery.Message<T>) && !isUndecodable(next)) {
+                return next;
+            }
+            held = next;
+            state = State.WAITING;
+            if (isUndecodable(next)) {
+                giveUp(1);
+            } else {
+                count();
+            }
+        }
+        parked = true;
+        return null;
+    }
+
+    private boolean isUndecodable(@Nullable Delivery<T> delivery) {
+        return delivery instanceof Delivery.Gap<T> gap
+                && gap.reason() == Delivery.Gap.Reason.UNDECODABLE
+                && original != null
+                && original.publisher().equals(gap.publisher())
+                && original.number() == gap.to();
+    }
+
+    @SuppressWarnings("FutureReturnValueIgnored") // counting does not fail
+    private synchronized void count() {
+        if (!stopped && state == State.WAITING) {
+            DeadLetters.Original message = Objects.requireNonNull(original);
+            wiring.subscription()
+                    .attempts()
+                    .begin(message.publisher(), message.number(), limit.attempts())
+                    .thenAccept(this::counted);
+        }
+    }
+
+    private synchronized void counted(int earlier) {
+        if (earlier < limit.attempts()) {
+            attempt = earlier + 1;
+            state = State.COUNTED;
+            if (stopped) {
+                retract();
+            }
+            wiring.callbacks().execute(this::unpark);
+        } else if (!stopped) {
+            giveUp(earlier);
+        }
+    }
+
+    private void giveUp(int attempts) {
+        DeadLetters.Original message = Objects.requireNonNull(original);
+        wiring.deadLetters()
+                .publish(message, attempts)
+                .whenCompleteAsync((receipt, error) -> moved(message, error), wiring.callbacks());
+    }
+
+    private synchronized void moved(DeadLetters.Original message, @Nullable Throwable error) {
+        if (error == null) {
+            LOG.warn("moved {} to the dead-letter topic {}", message, limit.deadLetterTopic());
+            wiring.subscription().acknowledge(Objects.requireNonNull(held));
+            finish(message);
+        } else {
+            Throwable cause =
+                    error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+            failure = new OverlayException(
+                    "cannot move " + message + " to the dead-letter topic " + limit.deadLetterTopic() + ": "
+                            + cause.getMessage()
+                            + "; the message stays unprocessed, and the next subscription tries again",
+                    cause);
+            unpark();
+        }
+    }
+
+    private void finish(DeadLetters.Original message) {
+        wiring.subscription().attempts().clear(message.publisher(), message.number());
+        state = State.IDLE;
+        held = null;
+        original = null;
+        unpark();
+    }
+
+    synchronized void acknowledged(Delivery<?> delivery) {
+        if (state == State.DELIVERED
+                && original != null
+                && delivery instanceof Delivery.Message<?> message
+                && message.publisher().equals(original.publisher())
+                && message.number() >= original.number()) {
+            finish(original);
+        }
+    }
+
+    /** Delivers the message again after a pause, or gives it up. */
+    synchronized void retry() {
+        state = State.WAITING;
+        long pauseMillis = attempt >= limit.attempts()
+                ? 0
+                : Math.min(PAUSE_MILLIS_MAX, PAUSE_MILLIS_MIN << Math.min(attempt - 1, Short.SIZE));
+        CompletableFuture.delayedExecutor(pauseMillis, TimeUnit.MILLISECONDS, wiring.callbacks())
+                .execute(this::count);
+    }
+
+    /**
+     * Ends the deliveries.
+     *
+     * @param orderly whether the application has chosen not to process the message that it has
+     */
+    synchronized void stop(boolean orderly) {
+        stopped = true;
+        if (state == State.COUNTED || (orderly && state == State.DELIVERED)) {
+            retract();
+        }
+        unpark();
+    }
+
+    private void retract() {
+        DeadLetters.Original message = Objects.requireNonNull(original);
+        wiring.subscription().attempts().retract(message.publisher(), message.number());
+        state = State.WAITING;
+    }
+
+    private synchronized void unpark() {
+        if (parked) {
+            parked = false;
+            wiring.wake().run();
+        }
+    }
+}
