@@ -22,6 +22,8 @@ public final class ListenOptions {
     private Optional<Instant> since = Optional.empty();
     private boolean last;
     private boolean resumes;
+    private boolean tracksCursor;
+    private Optional<String> cursor = Optional.empty();
     private Optional<String> durableName = Optional.empty();
     private Optional<BiConsumer<Delivery<?>, Exception>> errorHandler = Optional.empty();
     private Optional<DeliveryLimit> deliveryLimit = Optional.empty();
@@ -36,6 +38,8 @@ public final class ListenOptions {
         copy.since = since;
         copy.last = last;
         copy.resumes = resumes;
+        copy.tracksCursor = tracksCursor;
+        copy.cursor = cursor;
         copy.durableName = durableName;
         copy.errorHandler = errorHandler;
         copy.deliveryLimit = deliveryLimit;
@@ -121,6 +125,34 @@ public final class ListenOptions {
     /** Returns the limit on the deliveries of one message. */
     public Optional<DeliveryLimit> deliveryLimit() {
         return deliveryLimit;
+    }
+
+    /** Returns whether the subscription provides {@link Subscription#cursor}. */
+    public boolean tracksCursor() {
+        return tracksCursor;
+    }
+
+    /** Returns the cursor after which stored messages start. */
+    public Optional<String> cursor() {
+        return cursor;
+    }
+
+    /** Returns a copy whose subscription provides {@link Subscription#cursor}, for an application that saves its position itself. */
+    public ListenOptions withCursor() {
+        ListenOptions copy = copy();
+        copy.tracksCursor = true;
+        return copy;
+    }
+
+    /**
+     * As {@link #withCursor()}, but continues after a cursor from any node. For durable topics, it replaces the start time and depends on no publisher's clock.
+     * Use it with {@link #after(Map)} to skip the messages that were processed after the cursor, too. The subscription fails if the cursor is malformed, and
+     * delivers a notice of interruption if the set of stores has changed since. A durable name ignores it.
+     */
+    public ListenOptions withCursor(String resumed) {
+        ListenOptions copy = withCursor();
+        copy.cursor = Optional.of(resumed);
+        return copy;
     }
 
     /** Returns the handler for the exceptions of the listener. */

@@ -1,6 +1,7 @@
 package dev.banyan.overlay;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.apache.pekko.Done;
 
@@ -48,6 +49,16 @@ public interface Subscription extends AutoCloseable {
      * are recorded when it returns. For other subscriptions, it does nothing.
      */
     default void acknowledge(Delivery<?> delivery) {}
+
+    /**
+     * Returns the point in the stored order of durable topics that this subscription has passed, for {@link ListenOptions#withCursor(String)}. It covers only
+     * deliveries that a listener has returned from, or that a source has emitted, and lags behind live messages by up to 16 s.
+     *
+     * @return at most 40 letters, digits, '-' and '_'; empty without {@link ListenOptions#withCursor()}, and until all stores of the topic have responded
+     */
+    default Optional<String> cursor() {
+        return Optional.empty();
+    }
 
     /** Ends the subscription and discards undelivered messages. Its source completes. Idempotent. */
     void cancel();

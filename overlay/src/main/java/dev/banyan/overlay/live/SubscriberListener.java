@@ -34,6 +34,9 @@ public interface SubscriberListener {
     /** The subscription may have missed messages for which there will be no gap. It continues. */
     default void interrupted() {}
 
+    /** All stored messages up to this cursor have been delivered. */
+    default void cursorMoved(String cursor) {}
+
     /** All stored messages have been delivered. */
     default void replayEnded() {}
 

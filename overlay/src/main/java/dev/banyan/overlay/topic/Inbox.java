@@ -128,6 +128,11 @@ final class Inbox implements SubscriberListener {
     }
 
     @Override
+    public void cursorMoved(String cursor) {
+        tell(reception -> reception.cursorMoved(cursor));
+    }
+
+    @Override
     public void replayEnded() {
         tell(Reception::replayEnded);
     }

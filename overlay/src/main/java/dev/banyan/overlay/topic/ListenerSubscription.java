@@ -102,6 +102,11 @@ final class ListenerSubscription<T> implements Subscription {
     }
 
     @Override
+    public Optional<String> cursor() {
+        return reader.cursor();
+    }
+
+    @Override
     public void cancel() {
         cancelled = true;
         reader.end();

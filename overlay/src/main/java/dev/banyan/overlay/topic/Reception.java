@@ -72,6 +72,7 @@ final class Reception<T> {
     private long workedOffBytes;
     private long lastMicros = -1;
     private Instant lastInstant = Instant.EPOCH;
+    private volatile @Nullable String cursor;
     private boolean closed;
     private Optional<String> failure = Optional.empty();
 
@@ -122,6 +123,15 @@ final class Reception<T> {
     /** The topic of the stream that was last told of, and so of all that {@link #next} returns until more is told. */
     String topic() {
         return topic;
+    }
+
+    void cursorMoved(String moved) {
+        cursor = moved;
+    }
+
+    /** The latest cursor, which covers only deliveries that {@link #next} has returned. Any thread. */
+    Optional<String> cursor() {
+        return Optional.ofNullable(cursor);
     }
 
     /** Whether nothing more will be told. */

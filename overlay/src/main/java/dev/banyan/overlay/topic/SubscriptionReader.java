@@ -197,6 +197,13 @@ final class SubscriptionReader<T> {
         Optional.ofNullable(incoming).ifPresent(open -> open.grant(grantedBytes + BACKLOG_BYTES_MAX));
     }
 
+    /** See {@link dev.banyan.overlay.Subscription#cursor}. Any thread. */
+    Optional<String> cursor() {
+        return reception
+                .cursor()
+                .or(() -> incoming instanceof StoredSubscription stored ? stored.initialCursor() : Optional.empty());
+    }
+
     boolean isDurable() {
         return durable != null;
     }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -114,6 +115,11 @@ final class SubscriptionStage<T, E> extends AbstractGraphStageWithMaterializedVa
         @Override
         public void acknowledge(Delivery<?> delivery) {
             reader.acknowledge(delivery);
+        }
+
+        @Override
+        public Optional<String> cursor() {
+            return reader.cursor();
         }
 
         private void drainReader() {

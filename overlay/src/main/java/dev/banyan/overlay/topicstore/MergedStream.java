@@ -6,6 +6,7 @@ import dev.banyan.overlay.live.core.GapReason;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.StreamPosition;
 import io.netty.buffer.Unpooled;
+import java.util.Collection;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -17,7 +18,7 @@ final class MergedStream {
     /** The listener and the byte counts that the streams of a subscription share. */
     static final class Output {
         final SubscriberListener listener;
-        final long sinceMicros;
+        final ReadPosition position;
 
         /** Whether delivery counts as processing, as it does without a durable name. */
         final boolean acknowledges;
@@ -28,22 +29,32 @@ final class MergedStream {
         /** The buffered bytes that hold back live delivery, because they must not be dropped. */
         long pinnedBytes;
 
-        Output(SubscriberListener listener, long sinceMicros, boolean acknowledges) {
+        /** Counts the chunks that have been buffered. */
+        private long arrivals;
+
+        Output(SubscriberListener listener, ReadPosition position, boolean acknowledges) {
             this.listener = listener;
-            this.sinceMicros = sinceMicros;
+            this.position = position;
             this.acknowledges = acknowledges;
         }
     }
 
-    private record Buffered(Chunk chunk, boolean pinned) {}
+    /** @param arrival ascends across the streams of a subscription */
+    record Buffered(Chunk chunk, boolean pinned, long arrival) {}
 
     final Bookmark bookmark;
 
     /** The last number that the listener has been given or does not want. */
     long sent;
 
-    /** The stream keeps its turn until it has reached this number, so that a replay follows the order of the store. */
+    /** The last number that has a turn in the {@link TurnQueue}. */
+    long queued;
+
+    /** The last number whose turn is final. */
     long goal;
+
+    /** The last number that a listing has shown. */
+    long listed;
 
     /** Missing messages up to this number are no gap if nothing precedes them: the subscription starts with the earliest one. */
     long optionalUpTo;
@@ -73,6 +84,26 @@ final class MergedStream {
         return sent < bookmark.known;
     }
 
+    long firstUnqueued() {
+        return Math.max(queued, sent) + 1;
+    }
+
+    boolean needsTurn() {
+        return firstUnqueued() <= bookmark.known;
+    }
+
+    Collection<Buffered> buffered() {
+        return buffer.values();
+    }
+
+    StoreMessage.Read read(long from, long to) {
+        return new StoreMessage.Read(bookmark.stream, from, to, bookmark.early ? sinceMicros() : StoreMessage.ANY_TIME);
+    }
+
+    private long sinceMicros() {
+        return stored ? output.position.sinceMicros : output.position.unstoredSinceMicros;
+    }
+
     /** The last number before the buffered messages. */
     long holeEnd() {
         return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
@@ -86,7 +117,7 @@ final class MergedStream {
             if (same != null) {
                 count(same, -1);
             }
-            Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()));
+            Buffered added = new Buffered(chunk, pinned || (same != null && same.pinned()), output.arrivals++);
             buffer.put(chunk.first(), added);
             count(added, 1);
         }
@@ -95,7 +126,7 @@ final class MergedStream {
     /** A message from before the start time shows that its predecessors are unwanted too. */
     void skipEarly(Chunk chunk) {
         if (bookmark.early) {
-            long wanted = chunk.firstSince(output.sinceMicros);
+            long wanted = chunk.firstSince(sinceMicros());
             if (wanted > chunk.first()) {
                 skipTo(wanted - 1);
             }
@@ -110,8 +141,9 @@ final class MergedStream {
         output.pinnedBytes += buffered.pinned() ? bytes : 0;
     }
 
-    /** Drops the oldest chunks that a store can supply again. The newest ones let the stream return to live delivery. */
-    void shrinkTo(long limitBytes) {
+    /** Drops the oldest chunks that a store can supply again. The newest ones let the stream return to live delivery. Returns whether it dropped any. */
+    boolean shrinkTo(long limitBytes) {
+        long before = output.bufferedBytes;
         for (Iterator<Buffered> oldest = buffer.values().iterator();
                 output.bufferedBytes > limitBytes && oldest.hasNext(); ) {
             Buffered buffered = oldest.next();
@@ -120,26 +152,28 @@ final class MergedStream {
                 oldest.remove();
             }
         }
+        return output.bufferedBytes < before;
     }
 
     /** Returns false if the next message is not buffered. */
-    boolean sendBuffered() {
+    boolean sendBuffered(long upTo) {
         Map.Entry<Long, Buffered> first = buffer.firstEntry();
-        return first != null && send(first.getValue().chunk());
+        return first != null && send(first.getValue().chunk(), upTo);
     }
 
-    /** Returns false if a hole precedes the chunk. */
-    boolean send(Chunk chunk) {
+    /** Sends the messages of a chunk up to a number. Returns false if a hole precedes it. */
+    boolean send(Chunk chunk, long upTo) {
         skipEarly(chunk);
         if (chunk.first() > sent + 1) {
             return false;
         }
-        if (chunk.last() > sent) {
-            byte[] bytes = chunk.slice(sent + 1, chunk.last()).bytes();
+        long last = Math.min(chunk.last(), upTo);
+        if (last > sent) {
+            byte[] bytes = chunk.slice(sent + 1, last).bytes();
             announce();
             output.sentBytes += bytes.length;
             output.listener.delivered(id, Unpooled.wrappedBuffer(bytes));
-            moveTo(chunk.last());
+            moveTo(last);
         }
         return true;
     }
@@ -163,6 +197,7 @@ final class MergedStream {
 
     private void moveTo(long number) {
         sent = number;
+        output.position.dirty = true;
         inFlightSinceNanos = OptionalLong.empty();
         if (output.acknowledges) {
             bookmark.acknowledge(number);

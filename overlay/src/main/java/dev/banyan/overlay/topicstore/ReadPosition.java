@@ -40,7 +40,7 @@ final class ReadPosition {
 
     record SavedStart(PublisherId publisher, long done) {}
 
-    /** The content of a durable subscriber's file. */
+    /** The content of a durable subscriber's file. In those of release 0.2.0, {@code listedStamp} is absent and reads as 0. */
     record Saved(
             int version,
             String key,
@@ -49,10 +49,23 @@ final class ReadPosition {
             List<SavedStart> starts,
             List<StoreCursor> cursors,
             List<SavedBookmark> bookmarks,
-            List<FinishedPublishers.Block> finished) {}
+            List<FinishedPublishers.Block> finished,
+            long listedStamp) {}
 
     final String key;
     final long sinceMicros;
+
+    /** The start time for topics that no node stores. It differs only for a position from a {@link ReplayCursor}. */
+    long unstoredSinceMicros;
+
+    /** Stored messages up to this stamp are unwanted, except those of publishers with a start number; 0 for none. */
+    long floorStamp;
+
+    /** Every message up to this stamp has been listed, and so has a bookmark unless it is processed. */
+    long listedStamp;
+
+    /** The highest clock that a store has reported. */
+    long latestClock;
 
     /** Whether the application has yet to process a notice of interruption. */
     boolean owesNotice;
@@ -72,6 +85,20 @@ final class ReadPosition {
         this.key = key;
         this.sinceMicros = sinceMicros;
         this.starts = starts;
+        this.unstoredSinceMicros = sinceMicros;
+    }
+
+    /** Returns the position after a cursor, which replaces the start time of this one for stored topics. */
+    ReadPosition after(ReplayCursor cursor) {
+        ReadPosition position = new ReadPosition(key, cursor.sinceMicros(), starts);
+        position.unstoredSinceMicros = sinceMicros;
+        position.floorStamp = cursor.stamp();
+        position.listedStamp = cursor.stamp();
+        return position;
+    }
+
+    boolean hasStart(PublisherId publisher) {
+        return starts.containsKey(publisher);
     }
 
     static ReadPosition restore(Saved saved) {
@@ -80,6 +107,7 @@ final class ReadPosition {
                 saved.sinceMicros(),
                 saved.starts().stream().collect(Collectors.toMap(SavedStart::publisher, SavedStart::done)));
         position.owesNotice = saved.owesNotice();
+        position.listedStamp = saved.listedStamp();
         saved.cursors().forEach(cursor -> position.cursors.put(cursor.store(), cursor));
         for (SavedBookmark from : saved.bookmarks()) {
             Bookmark bookmark = position.bookmark(from.stream(), 0);
@@ -106,7 +134,8 @@ final class ReadPosition {
                 bookmarks.values().stream()
                         .map(mark -> new SavedBookmark(mark.stream, mark.done, mark.known, mark.closed, mark.early))
                         .toList(),
-                finished.blocks());
+                finished.blocks(),
+                listedStamp);
     }
 
     Collection<Bookmark> bookmarks() {
@@ -157,11 +186,19 @@ final class ReadPosition {
                 List.of(key), cursor(store).revision(), sinceMicros, starts.keySet(), withContent);
     }
 
+    /** Skips the streams that have not changed since {@link #floorStamp}. The revisions of such a store are stamps. */
+    void startListing(KnownStore store) {
+        if (floorStamp > 0 && store.keepsOrder()) {
+            cursors.putIfAbsent(store.id(), new StoreCursor(store.id(), floorStamp, 0, null));
+        }
+    }
+
     /** Moves past a page, and returns whether the store has forgotten streams that this subscription may have wanted. */
     boolean advance(long store, StoreMessage.Page page) {
         StoreCursor before = cursor(store);
         StoreCursor after = new StoreCursor(store, page.revision(), page.forgottenRevision(), before.epoch());
         epochs.put(store, page.epoch());
+        latestClock = Math.max(latestClock, page.clock());
         dirty |= !after.equals(before);
         cursors.remove(store);
         cursors.put(store, after);

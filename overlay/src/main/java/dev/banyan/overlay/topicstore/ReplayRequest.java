@@ -1,11 +1,13 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.live.SubscriberListener;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -25,6 +27,23 @@ public record ReplayRequest(
     /** Returns whether the subscription cannot work from memory alone. */
     public boolean needsStore() {
         return options.durableName().isPresent() || options.startsWithLast();
+    }
+
+    /**
+     * Returns the cursor to continue from.
+     *
+     * @throws OverlayException if it is malformed
+     */
+    Optional<ReplayCursor> cursor() {
+        return options.cursor()
+                .map(text -> ReplayCursor.parse(text)
+                        .orElseThrow(() -> new OverlayException(
+                                "'" + text + "' is not a cursor; pass a result of Subscription.cursor")));
+    }
+
+    /** Returns whether the subscription starts with new messages, and needs a cursor for that point. */
+    boolean needsInitialCursor() {
+        return options.tracksCursor() && start.isLatest() && options.cursor().isEmpty() && !needsStore();
     }
 
     ReadPosition newPosition() {

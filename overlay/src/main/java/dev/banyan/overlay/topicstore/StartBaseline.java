@@ -1,5 +1,8 @@
 package dev.banyan.overlay.topicstore;
 
+import dev.banyan.overlay.PublisherId;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -13,7 +16,11 @@ final class StartBaseline implements StoreListing.Owner {
     private final Runnable done;
     private final StoreListing listing;
     private final long openedMicros;
-    private final Map<String, StreamSummary> newest = new TreeMap<>();
+    private final long openedNanos;
+
+    /** The candidates for the newest message. A store that received one late overrates it until the other stores have been listed. */
+    private final Map<PublisherId, StreamSummary> candidates = new LinkedHashMap<>();
+
     private boolean waited;
 
     StartBaseline(StoreContext context, ReadPosition position, boolean keepsNewest, Runnable done) {
@@ -22,6 +29,7 @@ final class StartBaseline implements StoreListing.Owner {
         this.keepsNewest = keepsNewest;
         this.done = done;
         this.openedMicros = TimeUnit.MILLISECONDS.toMicros(context.host.millis());
+        this.openedNanos = context.host.nanos();
         this.listing = new StoreListing(context, position, false, this);
     }
 
@@ -47,26 +55,52 @@ final class StartBaseline implements StoreListing.Owner {
             if (bookmark != null) {
                 bookmark.done = bookmark.known;
             }
-            // One more than a position can hold, so that the subscription fails instead of omitting topics.
-            if (keepsNewest && newest.size() <= ReadPosition.BOOKMARKS_MAX) {
-                newest.merge(
-                        summary.stream().topic(), summary, (one, other) -> one.micros() > other.micros() ? one : other);
+            // Beyond what a position can hold, so that the subscription fails instead of omitting topics.
+            if (keepsNewest && candidates.size() <= 2 * ReadPosition.BOOKMARKS_MAX) {
+                candidates.merge(summary.stream().publisher(), summary, StartBaseline::moreExact);
             }
+        }
+        if (candidates.size() > ReadPosition.BOOKMARKS_MAX) {
+            Collection<StreamSummary> newest = newest();
+            candidates.clear();
+            newest.forEach(summary -> candidates.put(summary.stream().publisher(), summary));
         }
         position.compact(bookmark -> false);
         position.makeRoom(bookmark -> false);
     }
 
+    private static StreamSummary moreExact(StreamSummary one, StreamSummary other) {
+        if (one.last() != other.last()) {
+            return one.last() > other.last() ? one : other;
+        }
+        return one.stamp() != 0 && (other.stamp() == 0 || one.stamp() < other.stamp()) ? one : other;
+    }
+
+    /** Only the stores of release 0.2.0 leave no better criterion than the publishers' clocks. */
+    private static boolean isNewer(StreamSummary one, StreamSummary other) {
+        return Math.min(one.stamp(), other.stamp()) == 0 ? one.micros() > other.micros() : one.stamp() > other.stamp();
+    }
+
+    private Collection<StreamSummary> newest() {
+        Map<String, StreamSummary> newest = new TreeMap<>();
+        for (StreamSummary summary : candidates.values()) {
+            newest.merge(summary.stream().topic(), summary, (one, other) -> isNewer(one, other) ? one : other);
+        }
+        return newest.values();
+    }
+
     @Override
     public void passEnded(boolean complete) {
         List<KnownStore> unlisted = listing.unlisted();
+        boolean mayAppear = keepsNewest && context.mayHaveUnheardStores(position.key, openedNanos);
         if (!complete
-                && (unlisted.stream().anyMatch(KnownStore::online)
+                && (mayAppear
+                        || unlisted.stream().anyMatch(context::isResponsive)
                         || unlisted.size() == context.catalog.of(position.key).size())) {
             waited = true;
             return;
         }
-        for (StreamSummary summary : newest.values()) {
+        for (StreamSummary summary : newest()) {
             Bookmark bookmark = position.bookmark(summary.stream(), 0);
             bookmark.known = Math.max(bookmark.known, summary.last());
             bookmark.done = bookmark.known - 1;

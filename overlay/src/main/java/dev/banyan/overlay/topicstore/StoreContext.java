@@ -62,9 +62,13 @@ final class StoreContext {
         return host.hasElapsed(DISCOVERY, sinceNanos) && host.hasElapsed(DISCOVERY, aloneNanos);
     }
 
-    /** Whether a store that seems offline may merely not have been heard of since this node met its group. */
-    boolean hasJustJoined() {
-        return !hasDiscovered(aloneNanos) || !host.hasElapsed(ORDER_WAIT, aloneNanos);
+    /**
+     * Whether a store that seems offline may merely not have been heard of since this node met its group, for somebody who has waited since then.
+     */
+    boolean mayHaveUnheardStores(String key, long sinceNanos) {
+        return !host.hasElapsed(ORDER_WAIT, sinceNanos)
+                && !(hasDiscovered(aloneNanos) && host.hasElapsed(ORDER_WAIT, aloneNanos))
+                && !awaitedStores(key).stream().allMatch(KnownStore::online);
     }
 
     /** Whether a store is online, and has not failed for {@link #ORDER_WAIT}. Any thread. */
@@ -76,6 +80,18 @@ final class StoreContext {
     boolean isAwaited(KnownStore store) {
         return catalog.isAwaited(store)
                 && !failures.hasFailedFor(store, host.settings().storeWait());
+    }
+
+    /** The stores of a topic or pattern that are still awaited. */
+    List<KnownStore> awaitedStores(String key) {
+        return catalog.of(key).stream().filter(this::isAwaited).toList();
+    }
+
+    /** The responsive stores of a topic or pattern that have a {@link StoreLog}. Any thread. */
+    List<KnownStore> orderedStores(String key) {
+        return catalog.of(key).stream()
+                .filter(store -> store.keepsOrder() && isResponsive(store))
+                .toList();
     }
 
     /** Sends one request to several stores at once. The responses are in their order. */
@@ -91,7 +107,7 @@ final class StoreContext {
             });
         }
         if (stores.isEmpty()) {
-            done.accept(List.of());
+            host.loop().execute(() -> done.accept(List.of()));
         }
     }
 

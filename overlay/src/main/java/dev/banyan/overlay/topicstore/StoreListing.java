@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 
-/** Lists the stores for one subscription, in passes. Passes become rare while nothing suggests that live delivery has missed a stream. */
+/** Lists the stores for one subscription, in passes. Passes become rare, and then stop, while nothing suggests that live delivery has missed a stream. */
 final class StoreListing {
     private static final Backoff BACKOFF = Backoff.of(Duration.ofMillis(250), Duration.ofSeconds(16));
 
@@ -34,6 +34,10 @@ final class StoreListing {
 
     private Duration pause = Duration.ZERO;
     private long endedNanos;
+    /** The lowest clock among the stores that this pass has listed to their end. */
+    private long passClock;
+
+    private boolean due = true;
     private boolean complete;
     private boolean asking;
 
@@ -52,6 +56,23 @@ final class StoreListing {
 
     void hurry() {
         pause = Duration.ZERO;
+        due = true;
+    }
+
+    /** Requests one more pass, after the current pause. */
+    void later() {
+        if (!due) {
+            due = true;
+            endedNanos = context.host.nanos();
+        }
+    }
+
+    boolean isAsking() {
+        return asking;
+    }
+
+    boolean isInPass() {
+        return !remaining.isEmpty();
     }
 
     /** Counts every store as unlisted until it has answered a later request. */
@@ -73,13 +94,15 @@ final class StoreListing {
 
     /** Requests the next page, if one is due. */
     void next() {
-        if (asking || cancelled || (remaining.isEmpty() && !context.host.hasElapsed(pause, endedNanos))) {
+        if (asking || cancelled || (remaining.isEmpty() && !(due && context.host.hasElapsed(pause, endedNanos)))) {
             return;
         }
         if (remaining.isEmpty()) {
             List<KnownStore> stores = context.catalog.of(position.key);
             stores.stream().filter(KnownStore::online).forEach(remaining::add);
-            complete = stores.stream().allMatch(store -> store.online() || !context.catalog.isAwaited(store));
+            complete = stores.stream().allMatch(store -> store.online() || !context.isAwaited(store));
+            passClock = Long.MAX_VALUE;
+            due = pause.toNanos() < BACKOFF.maxNanos();
             pause = Duration.ofNanos(BACKOFF.nextNanos(pause.toNanos()));
         }
         KnownStore store = remaining.peek();
@@ -88,8 +111,10 @@ final class StoreListing {
         } else {
             asking = true;
             stale = false;
-            context.client.ask(
-                    store, position.nextPage(store.id(), withContent), response -> received(store, response));
+            position.startListing(store);
+            // With the log, messages are read in their order instead.
+            boolean inline = withContent && context.orderedStores(position.key).isEmpty();
+            context.client.ask(store, position.nextPage(store.id(), inline), response -> received(store, response));
         }
     }
 
@@ -102,11 +127,15 @@ final class StoreListing {
             owner.listed(page.streams(), position.advance(store.id(), page));
             if (!page.more() && !stale) {
                 finished.put(store.node(), store.id());
+                passClock = store.keepsOrder() ? Math.min(passClock, page.clock()) : passClock;
                 remaining.remove();
             }
         } else {
-            complete = false;
-            pause = Duration.ofNanos(BACKOFF.firstNanos());
+            complete &= !context.isAwaited(store);
+            due = true;
+            if (context.isResponsive(store)) {
+                pause = Duration.ofNanos(BACKOFF.firstNanos());
+            }
             remaining.remove();
         }
         if (remaining.isEmpty()) {
@@ -117,6 +146,10 @@ final class StoreListing {
 
     private void endPass() {
         endedNanos = context.host.nanos();
+        due |= !complete;
+        if (complete && passClock != Long.MAX_VALUE) {
+            position.listedStamp = passClock;
+        }
         owner.passEnded(complete);
     }
 }

@@ -12,8 +12,10 @@ final class StoreSearch {
         GONE,
         /** Some store has not heard of them yet. */
         IN_FLIGHT,
-        /** Some store that may have them is offline or does not respond. */
-        UNREACHABLE
+        /** Some store that may have them is offline, or has been failing for long. */
+        UNREACHABLE,
+        /** Some store that may have them has only just failed to respond. */
+        FAILING
     }
 
     /**
@@ -45,17 +47,23 @@ final class StoreSearch {
         while (stores.hasNext()) {
             KnownStore store = stores.next();
             if (store.online()) {
-                context.client.ask(store, request, this::received);
+                context.client.ask(store, request, response -> received(store, response));
                 return;
             }
-            if (context.catalog.isAwaited(store)) {
-                outlook = Outlook.UNREACHABLE;
-            }
+            missed(store);
         }
         context.host.loop().execute(() -> done.accept(new Finding(earliest, 0, missingTo, outlook)));
     }
 
-    private void received(StoreMessage response) {
+    private void missed(KnownStore store) {
+        if (context.isResponsive(store)) {
+            outlook = Outlook.FAILING;
+        } else if (context.isAwaited(store) && outlook != Outlook.FAILING) {
+            outlook = Outlook.UNREACHABLE;
+        }
+    }
+
+    private void received(KnownStore store, StoreMessage response) {
         if (response instanceof StoreMessage.Content content) {
             long first = content.chunks().isEmpty()
                     ? Long.MAX_VALUE
@@ -74,7 +82,7 @@ final class StoreSearch {
                 outlook = Outlook.IN_FLIGHT;
             }
         } else {
-            outlook = Outlook.UNREACHABLE;
+            missed(store);
         }
         next();
     }

@@ -231,8 +231,12 @@ final class StoreService {
     }
 
     Optional<StoredSubscription> subscribe(ReplayRequest request) {
+        List<KnownStore> stores = catalog.of(request.key());
+        boolean hasCursors = stores.stream().allMatch(KnownStore::keepsOrder)
+                && !context.orderedStores(request.key()).isEmpty();
         boolean usesStores = request.needsStore()
-                || (!request.start().isLatest() && !catalog.of(request.key()).isEmpty());
+                || (request.needsInitialCursor() && hasCursors)
+                || (!request.start().isLatest() && !stores.isEmpty());
         return usesStores ? Optional.of(new StoredSubscription(context, names, request)) : Optional.empty();
     }
 

@@ -30,6 +30,7 @@ public final class StoredSubscription implements IncomingStreams {
     private final AtomicBoolean releasing = new AtomicBoolean();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
     private final CompletableFuture<Void> aborted = new CompletableFuture<>();
+    private volatile @Nullable String initialCursor;
     private @Nullable ReadPosition position;
     private @Nullable StartBaseline baseline;
     private @Nullable StreamMerger merger;
@@ -71,7 +72,9 @@ public final class StoredSubscription implements IncomingStreams {
             return;
         }
         Optional<ReadPosition> saved;
+        Optional<ReplayCursor> cursor;
         try {
+            cursor = request.cursor().filter(any -> name.isEmpty());
             saved = name.flatMap(claimed -> names.claim(claimed, request.key()));
         } catch (OverlayException e) {
             close(String.valueOf(e.getMessage()), true);
@@ -81,6 +84,18 @@ public final class StoredSubscription implements IncomingStreams {
         position = opened;
         if (saved.isPresent()) {
             run(opened, new StartAt(1));
+        } else if (cursor.isPresent()) {
+            // The stores have all that nodes retain, and need no lookup for each retained stream.
+            boolean covered =
+                    context.catalog.of(request.key()).stream().anyMatch(store -> store.storesAllOf(request.key()));
+            runFrom(opened, cursor.get(), covered ? StartAt.LATEST : request.start());
+        } else if (request.needsInitialCursor()) {
+            ReplayCursor.now(
+                    context,
+                    request.key(),
+                    found -> found.ifPresentOrElse(
+                            now -> runFrom(opened, now, StartAt.LATEST),
+                            () -> close("no store of the topic responds", true)));
         } else if (request.start().isLatest()) {
             baseline = new StartBaseline(context, opened, request.options().startsWithLast(), () -> create(opened));
         } else {
@@ -117,6 +132,18 @@ public final class StoredSubscription implements IncomingStreams {
     /** Completes when the subscription ends for another reason than {@link #drain}. Its stages must not block. */
     public CompletionStage<Void> aborted() {
         return aborted;
+    }
+
+    private void runFrom(ReadPosition opened, ReplayCursor cursor, StartAt start) {
+        ReadPosition from = opened.after(cursor);
+        position = from;
+        initialCursor = cursor.text();
+        run(from, start);
+    }
+
+    /** Returns the cursor at which the subscription has started, once it is ready. Any thread. */
+    public Optional<String> initialCursor() {
+        return Optional.ofNullable(initialCursor);
     }
 
     /** A name is on disk before its subscription is ready, so that a crash cannot move its start. */

@@ -7,42 +7,57 @@ import dev.banyan.overlay.live.core.LiveEffect;
 import dev.banyan.overlay.live.core.SlowPolicy;
 import dev.banyan.overlay.live.core.StartAt;
 import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Delivers the streams of one subscription from live chunks where it can, and from the stores where there is a hole. One read is outstanding at a time. A stream
- * that waits for a store does not delay the others.
+ * Decides the order in which one subscription gets its streams. While it has a backlog, the {@link LogReader} decides, and live chunks wait in their buffers.
+ * Once it has caught up, they are delivered as they arrive.
  */
-final class StreamMerger implements StoreListing.Owner {
-    private static final Duration IN_FLIGHT_MAX = Duration.ofSeconds(30);
+final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
+
     private static final Duration RETRY = Duration.ofSeconds(1);
 
-    /** With more streams waiting, live ones are left to the listing. */
+    /** With more streams waiting, live ones are left to the listing, and the listing pauses. */
     private static final int BACKLOG_MAX = 4096;
+
+    /** With more turns, a subscription counts as having a backlog. */
+    private static final int TURNS_MAX = 65_536;
+
+    /** A cursor is renewed at once after live messages of this many publishers, because its holder can remember only a few. */
+    private static final int UNCOVERED_MAX = 16;
 
     private final StoreContext context;
     private final ReadPosition position;
     private final ReplayRequest request;
     private final MergedStream.Output output;
     private final StoreListing listing;
+    private final TurnQueue turns;
+    private final LogReader log;
     private final Runnable advanced;
 
     /** Each has a bookmark, which bounds this table and the sets. */
     private final Map<PublisherId, MergedStream> streams = new LinkedHashMap<>();
 
-    private final Set<MergedStream> due = new LinkedHashSet<>();
-    private final Set<MergedStream> stalled = new LinkedHashSet<>();
+    /** The streams with messages that have no turn. */
+    private final Set<MergedStream> waiting = new LinkedHashSet<>();
+
+    /** The streams with live messages since the last pass, up to {@link #UNCOVERED_MAX}. */
+    private final Set<MergedStream> uncovered = new HashSet<>();
 
     /** The streams that have not reached what was listed. */
     private final Set<MergedStream> owing = new LinkedHashSet<>();
 
     private final StartAt start;
+    private final long openedNanos;
     private long grantedBytes;
     private long retriedNanos;
     private boolean lists;
@@ -57,7 +72,11 @@ final class StreamMerger implements StoreListing.Owner {
 
     private long unacknowledgedNotices;
 
-    private boolean reading;
+    /** The digest of the stores that a resumed cursor has accounted for. */
+    private OptionalInt cursorStores;
+
+    private long cursorStamp;
+    private boolean draining;
     private boolean cancelled;
 
     /** @param start for the streams that exist already and have no bookmark */
@@ -69,23 +88,36 @@ final class StreamMerger implements StoreListing.Owner {
 
         this.advanced = advanced;
         this.output = new MergedStream.Output(
-                request.listener(),
-                position.sinceMicros,
-                request.options().durableName().isEmpty());
+                request.listener(), position, request.options().durableName().isEmpty());
         this.listing = new StoreListing(context, position, true, this);
-        this.retriedNanos = context.host.nanos();
+        this.turns = new TurnQueue(context, output, this::placed, this::advance);
+        this.log = new LogReader(context, position, turns, this);
+        this.cursorStores = request.cursor().filter(cursor -> position.floorStamp > 0).stream()
+                .mapToInt(ReplayCursor::stores)
+                .findFirst();
+        this.cursorStamp = position.floorStamp;
+        this.openedNanos = context.host.nanos();
+        this.retriedNanos = openedNanos;
         if (position.owesNotice) {
             notifyInterruption();
         }
         position.bookmarks().stream()
                 .filter(bookmark -> bookmark.done < bookmark.known)
-                .forEach(bookmark -> owe(stream(bookmark)));
+                .forEach(bookmark -> owe(stream(bookmark, false), bookmark.known));
     }
 
-    private MergedStream stream(Bookmark bookmark) {
-        return streams.computeIfAbsent(bookmark.stream.publisher(), publisher -> {
+    private MergedStream stream(Bookmark bookmark, boolean isNew) {
+        PublisherId publisher = bookmark.stream.publisher();
+        return streams.computeIfAbsent(publisher, any -> {
             MergedStream stream = new MergedStream(bookmark, output);
             findStores(stream);
+            if (isNew && position.floorStamp > 0 && !position.hasStart(publisher)) {
+                if (stream.stored) {
+                    log.locate(stream);
+                } else {
+                    bookmark.early = position.unstoredSinceMicros != StoreMessage.ANY_TIME;
+                }
+            }
             return stream;
         });
     }
@@ -96,11 +128,33 @@ final class StreamMerger implements StoreListing.Owner {
         stream.storeOnline = stores.stream().anyMatch(KnownStore::online);
     }
 
-    private void owe(MergedStream stream) {
-        stream.goal = stream.bookmark.known;
-        owing.add(stream);
-        stalled.remove(stream);
-        due.add(stream);
+    private void owe(MergedStream stream, long last) {
+        stream.listed = Math.max(stream.listed, last);
+        if (stream.listed > stream.sent) {
+            owing.add(stream);
+        }
+        if (stream.listed >= stream.firstUnqueued()) {
+            waiting.add(stream);
+            log.seek(stream);
+            catchUp();
+        } else {
+            placed(stream);
+        }
+    }
+
+    private boolean isLive() {
+        return !firstPass && log.isCaughtUp();
+    }
+
+    /** Lets the log decide the order of all that has not been delivered, because live delivery has missed something. */
+    private void catchUp() {
+        if (log.isCaughtUp()) {
+            for (MergedStream stream : turns.withdrawLive()) {
+                waiting.add(stream);
+                log.seek(stream);
+            }
+        }
+        log.restart();
     }
 
     private void notifyInterruption() {
@@ -132,16 +186,17 @@ final class StreamMerger implements StoreListing.Owner {
         boolean stored = !context.catalog.of(key.topic()).isEmpty();
         Bookmark known = position.find(key.publisher());
         boolean isNew = known == null;
-        if (isNew && stored && !output.acknowledges && due.size() > BACKLOG_MAX) {
+        if (isNew && stored && !output.acknowledges && waiting.size() > BACKLOG_MAX) {
             listing.hurry();
             return;
         }
         long before = fromNumber == LiveEffect.StreamStarted.GO_ON ? 0 : fromNumber - 1;
         boolean byNumber = !start.isLatest() && start.number() > 1;
-        MergedStream stream = stream(known != null ? known : position.bookmark(key, byNumber || !stored ? before : 0));
+        MergedStream stream =
+                stream(known != null ? known : position.bookmark(key, byNumber || !stored ? before : 0), isNew);
         stream.live = true;
         stream.lost = false;
-        if (isNew) {
+        if (isNew && cursorStores.isEmpty()) {
             stream.optionalUpTo = before;
         }
     }
@@ -150,20 +205,57 @@ final class StreamMerger implements StoreListing.Owner {
         update(key, stream -> {
             stream.bookmark.known = Math.max(stream.bookmark.known, number);
             stream.gapReason = reason;
+            awaitTurn(stream);
         });
     }
 
     void received(StreamKey key, Chunk chunk) {
-        update(
-                key,
-                stream -> stream.add(
-                        chunk,
-                        request.policy() == SlowPolicy.BLOCK
-                                || !stream.stored
-                                || (!stream.storeOnline && stream.holeEnd() <= stream.sent)));
+        update(key, stream -> {
+            stream.add(
+                    chunk,
+                    request.policy() == SlowPolicy.BLOCK
+                            || !stream.stored
+                            || (!stream.storeOnline && stream.holeEnd() <= stream.sent));
+            if (!firstPass && chunk.first() == 1) {
+                log.forgoLocating(stream);
+            }
+            if (stream.stored && isLive() && chunk.first() <= stream.firstUnqueued() && turns.size() < TURNS_MAX) {
+                turns.add(stream, chunk.last(), true);
+            } else {
+                awaitTurn(stream);
+            }
+            if (stream.stored) {
+                renewPosition(stream);
+            }
+        });
         MergedStream stream = streams.get(key.publisher());
-        if (stream != null) {
-            stream.shrinkTo(request.bufferBytes());
+        if (stream != null && stream.shrinkTo(request.bufferBytes()) && isLive()) {
+            catchUp();
+            advance();
+        }
+    }
+
+    /** Only a listing lets a position move past live messages. */
+    private void renewPosition(MergedStream stream) {
+        listing.later();
+        if (request.options().tracksCursor()
+                && uncovered.size() < UNCOVERED_MAX
+                && uncovered.add(stream)
+                && uncovered.size() == UNCOVERED_MAX) {
+            listing.hurry();
+        }
+    }
+
+    private void awaitTurn(MergedStream stream) {
+        if (!stream.needsTurn()) {
+            placed(stream);
+        } else if (!stream.stored && turns.size() < TURNS_MAX) {
+            turns.add(stream, stream.bookmark.known, false);
+        } else {
+            waiting.add(stream);
+            if (isLive()) {
+                catchUp();
+            }
         }
     }
 
@@ -172,6 +264,14 @@ final class StreamMerger implements StoreListing.Owner {
             stream.live = false;
             stream.lost = cause == EndCause.LOST;
             stream.bookmark.closed |= cause == EndCause.CLOSED;
+            if (!stream.stored && stream.bookmark.early) {
+                turns.repeat(stream);
+            }
+            if (stream.stored && stream.lost) {
+                // A store may have received more of it.
+                listing.hurry();
+            }
+            placed(stream);
         });
     }
 
@@ -184,15 +284,13 @@ final class StreamMerger implements StoreListing.Owner {
         if (stream != null) {
             change.accept(stream);
             position.dirty = true;
-            if (!(firstPass && stream.stored) && !stalled.contains(stream)) {
-                due.add(stream);
-            }
             advance();
         }
     }
 
     void interrupted() {
         listing.hurry();
+        catchUp();
         if (output.acknowledges || !isFullyStored()) {
             notifyInterruption();
         } else {
@@ -212,36 +310,113 @@ final class StreamMerger implements StoreListing.Owner {
 
     @Override
     public void listed(List<StreamSummary> summaries, boolean forgotten) {
-        boolean earliest = firstPass && start.equals(StartAt.EARLIEST);
-        if (forgotten && !earliest) {
+        if (forgotten && !isEarliest()) {
             notifyInterruption();
         }
         for (StreamSummary summary : summaries) {
-            boolean isNew = position.find(summary.stream().publisher()) == null;
-            Bookmark bookmark = position.listed(summary, unwanted(summary));
-            if (bookmark != null) {
-                MergedStream stream = stream(bookmark);
-                if (isNew && earliest) {
-                    stream.optionalUpTo = summary.last();
-                }
+            MergedStream stream = streamOf(summary);
+            if (stream != null) {
                 summary.content().forEach(chunk -> stream.add(chunk, false));
-                owe(stream);
+                owe(stream, summary.last());
             }
+        }
+    }
+
+    private boolean isEarliest() {
+        return firstPass && start.equals(StartAt.EARLIEST);
+    }
+
+    private @Nullable MergedStream streamOf(StreamSummary summary) {
+        boolean isNew = position.find(summary.stream().publisher()) == null;
+        Bookmark bookmark = position.listed(summary, unwanted(summary));
+        if (bookmark == null) {
+            return null;
+        }
+        MergedStream stream = stream(bookmark, isNew);
+        if (isNew && isEarliest()) {
+            stream.optionalUpTo = summary.last();
+        }
+        return stream;
+    }
+
+    @Override
+    public @Nullable MergedStream discovered(StreamSummary summary) {
+        MergedStream stream = draining ? streams.get(summary.stream().publisher()) : streamOf(summary);
+        if (stream != null && stream.needsTurn()) {
+            waiting.add(stream);
+        }
+        return stream;
+    }
+
+    @Override
+    public void placed(MergedStream stream) {
+        if (!stream.needsTurn()) {
+            waiting.remove(stream);
+        }
+        if (stream.sent >= stream.listed || !stream.stored) {
+            owing.remove(stream);
+        }
+        if (!stream.isBehind()) {
+            stream.endIfOver();
+        }
+    }
+
+    /** What the log lacks is on stores that keep no order, or on its way to the stores. */
+    @Override
+    public void caughtUp() {
+        record Arrival(MergedStream stream, MergedStream.Buffered buffered) {}
+        waiting.forEach(stream -> turns.add(stream, stream.listed, false));
+        if (!firstPass) {
+            List<Arrival> arrivals = waiting.stream()
+                    .flatMap(stream -> stream.buffered().stream().map(buffered -> new Arrival(stream, buffered)))
+                    .sorted(Comparator.comparingLong(
+                            arrival -> arrival.buffered().arrival()))
+                    .toList();
+            for (Arrival arrival : arrivals) {
+                MergedStream stream = arrival.stream();
+                Chunk chunk = arrival.buffered().chunk();
+                turns.add(stream, chunk.last(), stream.stored && chunk.first() <= stream.firstUnqueued());
+            }
+            waiting.forEach(stream -> turns.add(stream, stream.bookmark.known, false));
+        }
+        waiting.removeIf(stream -> !stream.needsTurn());
+    }
+
+    @Override
+    public void deliveredUpTo(long stamp) {
+        if (request.options().tracksCursor() && stamp > cursorStamp && !draining) {
+            List<KnownStore> stores = context.awaitedStores(position.key);
+            int digest = ReplayCursor.digest(stores);
+            if (stores.stream().allMatch(KnownStore::keepsOrder) && cursorStores.orElse(digest) == digest) {
+                cursorStamp = stamp;
+                output.listener.cursorMoved(new ReplayCursor(stamp, digest, position.sinceMicros).text());
+            }
+        }
+    }
+
+    /** A store that a cursor does not account for may hold messages that the cursor has skipped. */
+    private void checkCursorStores() {
+        int digest = ReplayCursor.digest(context.awaitedStores(position.key));
+        if (cursorStores.orElse(digest) != digest) {
+            cursorStores = OptionalInt.of(digest);
+            notifyInterruption();
         }
     }
 
     @Override
     public void passEnded(boolean complete) {
         endFirstPass();
+        uncovered.clear();
+        checkCursorStores();
         List<KnownStore> unlisted = listing.unlisted();
-        allListed = replaying && liveReady && unlisted.stream().noneMatch(context.catalog::isAwaited);
+        allListed = replaying && liveReady && unlisted.stream().noneMatch(context::isAwaited);
         if (complete || allListed) {
             reportLostStores();
         }
         if (noticeDeferred) {
             boolean unrecoverable = unlisted.isEmpty()
                     ? !isCovered()
-                    : !replaying && !unlisted.stream().allMatch(context.catalog::isAwaited);
+                    : !replaying && !unlisted.stream().allMatch(context::isAwaited);
             if (!isFullyStored() || unrecoverable) {
                 notifyInterruption();
             } else if (unlisted.isEmpty()) {
@@ -250,6 +425,9 @@ final class StreamMerger implements StoreListing.Owner {
         }
         if (complete && !noticeDeferred) {
             position.confirmEpochs();
+        }
+        if (noticeDeferred || (replaying && !allListed)) {
+            listing.later();
         }
     }
 
@@ -288,7 +466,7 @@ final class StreamMerger implements StoreListing.Owner {
     private void endFirstPass() {
         if (firstPass) {
             firstPass = false;
-            due.addAll(streams.values());
+            catchUp();
         }
     }
 
@@ -316,8 +494,11 @@ final class StreamMerger implements StoreListing.Owner {
             retriedNanos = context.host.nanos();
             // A node that is cut off can still read its own store.
             lists |= !liveReady && !context.catalog.of(position.key).isEmpty();
-            due.addAll(stalled);
-            streams.values().removeIf(stream -> stream.isDispensable() && !due.contains(stream));
+            turns.retry();
+            log.retry();
+            streams.values()
+                    .removeIf(
+                            stream -> stream.isDispensable() && !turns.stalled().contains(stream));
             position.compact(this::isInUse);
         }
         advance();
@@ -325,18 +506,42 @@ final class StreamMerger implements StoreListing.Owner {
 
     @Override
     public void advance() {
-        while (!cancelled && !reading && !due.isEmpty() && output.sentBytes < grantedBytes) {
-            serve(due.iterator().next());
+        if (cancelled) {
+            return;
         }
-        if (lists && !cancelled) {
-            if (replaying && allListed && owing.isEmpty()) {
+        turns.serve(grantedBytes);
+        if (lists && mayList()) {
+            listing.next();
+        }
+        while (mayReadLog() && log.next()) {
+            turns.serve(grantedBytes);
+        }
+        if (draining && waiting.isEmpty()) {
+            log.cancel();
+        }
+        if (lists && !firstPass && owing.isEmpty()) {
+            deliveredUpTo(position.listedStamp);
+            if (replaying && allListed) {
                 endReplay();
-            }
-            if (stalled.size() < BACKLOG_MAX && stalled.containsAll(owing)) {
-                listing.next();
             }
         }
         advanced.run();
+    }
+
+    /** A pass runs ahead of delivery, so that notices precede the backlog and the log can be entered at the right place. Without a log, its pages are the order. */
+    private boolean mayList() {
+        Set<MergedStream> stalled = turns.stalled();
+        return stalled.size() < BACKLOG_MAX
+                && (stalled.containsAll(owing)
+                        || ((firstPass || listing.isInPass())
+                                && owing.size() < BACKLOG_MAX
+                                && !context.orderedStores(position.key).isEmpty()));
+    }
+
+    private boolean mayReadLog() {
+        return !log.isCaughtUp()
+                && (!firstPass || (lists && !listing.isAsking()))
+                && !context.mayHaveUnheardStores(position.key, openedNanos);
     }
 
     private void endReplay() {
@@ -347,102 +552,31 @@ final class StreamMerger implements StoreListing.Owner {
         output.listener.replayEnded();
     }
 
-    private void serve(MergedStream stream) {
-        if (!stream.isBehind() || stream.sendBuffered()) {
-            served(stream);
-        } else if (stream.stored) {
-            reading = true;
-            long sent = stream.sent;
-            new StoreSearch(
-                            context,
-                            new StoreMessage.Read(
-                                    stream.bookmark.stream,
-                                    sent + 1,
-                                    stream.holeEnd(),
-                                    stream.bookmark.early ? position.sinceMicros : StoreMessage.ANY_TIME),
-                            finding -> {
-                                reading = false;
-                                if (!cancelled) {
-                                    found(stream, sent, finding);
-                                    advance();
-                                }
-                            })
-                    .next();
-        } else if (stream.bookmark.early && stream.live && stream.holeEnd() == stream.bookmark.known) {
-            // Only the next message shows whether the missing ones are wanted.
-            due.remove(stream);
-            owing.remove(stream);
-        } else {
-            stream.giveUpTo(stream.holeEnd());
-            served(stream);
-        }
-    }
-
-    private void served(MergedStream stream) {
-        stalled.remove(stream);
-        if (stream.sent >= stream.goal) {
-            owing.remove(stream);
-            due.remove(stream);
-            if (stream.isBehind()) {
-                due.add(stream);
-            } else {
-                stream.endIfOver();
-            }
-        }
-    }
-
-    private void found(MergedStream stream, long sentBefore, StoreSearch.Finding finding) {
-        position.dirty = true;
-        stream.skipTo(finding.tooEarly());
-        finding.chunks().forEach(stream::send);
-        if (stream.sent == sentBefore && stream.holeEnd() > stream.sent) {
-            if (mayTurnUp(stream, finding.outlook())) {
-                due.remove(stream);
-                stalled.add(stream);
-                return;
-            }
-            stream.giveUpTo(Math.min(finding.missingTo(), stream.holeEnd()));
-            // Asking again could find them expired too, and so on forever.
-            finding.chunks().forEach(stream::send);
-        }
-        served(stream);
-    }
-
-    private boolean mayTurnUp(MergedStream stream, StoreSearch.Outlook outlook) {
-        if (outlook != StoreSearch.Outlook.IN_FLIGHT) {
-            stream.inFlightSinceNanos = OptionalLong.empty();
-            return outlook == StoreSearch.Outlook.UNREACHABLE;
-        }
-        long since = stream.inFlightSinceNanos.orElse(context.host.nanos());
-        stream.inFlightSinceNanos = OptionalLong.of(since);
-        return !context.host.hasElapsed(IN_FLIGHT_MAX, since);
-    }
-
     /** Stops looking for further streams. */
     void drain() {
         lists = false;
+        draining = true;
         listing.cancel();
         endFirstPass();
         advance();
     }
 
     boolean isIdle() {
-        return stalled.containsAll(due);
+        return waiting.isEmpty() && turns.isIdle();
     }
 
     /** Hands over what is buffered and in order. A durable name gets it the next time instead. */
     void flush() {
         if (output.acknowledges) {
-            for (MergedStream stream : streams.values()) {
-                while (stream.isBehind() && stream.sendBuffered()) {
-                    stalled.remove(stream);
-                }
-            }
+            caughtUp();
+            turns.flush();
         }
     }
 
     void cancel() {
         cancelled = true;
         listing.cancel();
+        log.cancel();
+        turns.cancel();
     }
 }

@@ -177,7 +177,7 @@ class DurableTopicNodesTest {
         store("orders.start.y", "y1", "y2");
         store("orders.start.x", "x3");
 
-        assertThat(replay("a", "orders.start.*", ListenOptions.last())).containsExactly("x3", "y2");
+        assertThat(replay("a", "orders.start.*", ListenOptions.last())).containsExactly("y2", "x3");
         assertThat(replay("b", "orders.start.*", ListenOptions.since(between))).containsExactly("y1", "y2", "x3");
         assertThat(replay("c", "orders.start.*", ListenOptions.of(SubscribeOptions.earliest())))
                 .containsExactly("x1", "x2", "y1", "y2", "x3");
