@@ -210,13 +210,16 @@ final class LogReader {
         outdated = false;
         long from = after;
         StoreMessage.ListStreams streams = position.nextPage(0, false);
-        ask(new StoreMessage.ReadLog(streams, from, Math.max(from, position.latestClock)), responses -> {
+        ask(new StoreMessage.ReadLog(streams, from, position.latestClock), responses -> {
             List<StoreMessage.LogPage> pages = responses.stream()
                     .filter(StoreMessage.LogPage.class::isInstance)
                     .map(StoreMessage.LogPage.class::cast)
                     .toList();
             exhausted = !outdated && pages.stream().noneMatch(StoreMessage.LogPage::more);
-            after = pages.stream().mapToLong(StoreMessage.LogPage::upTo).min().orElse(from);
+            after = Math.max(
+                    from,
+                    pages.stream().mapToLong(StoreMessage.LogPage::upTo).min().orElse(from));
+            pages.forEach(page -> position.latestClock = Math.max(position.latestClock, page.upTo()));
             scanned = Math.max(scanned, after);
             for (StoreMessage.LogPage page : pages) {
                 collect(page, exhausted ? Long.MAX_VALUE : after);

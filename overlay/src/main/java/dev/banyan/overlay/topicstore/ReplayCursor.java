@@ -35,6 +35,11 @@ record ReplayCursor(long stamp, int stores, long sinceMicros) {
         }
     }
 
+    /** A cursor from the future is of other stores, and says nothing about the messages of these. */
+    ReplayCursor atMost(ReplayCursor now) {
+        return stamp <= now.stamp ? this : new ReplayCursor(1, stores, sinceMicros);
+    }
+
     String text() {
         return Long.toString(stamp, RADIX) + "_" + Integer.toString(stores, RADIX)
                 + (sinceMicros == StoreMessage.ANY_TIME ? "" : "_" + Long.toString(sinceMicros, RADIX));

@@ -88,7 +88,13 @@ public final class StoredSubscription implements IncomingStreams {
             // The stores have all that nodes retain, and need no lookup for each retained stream.
             boolean covered =
                     context.catalog.of(request.key()).stream().anyMatch(store -> store.storesAllOf(request.key()));
-            runFrom(opened, cursor.get(), covered ? StartAt.LATEST : request.start());
+            ReplayCursor.now(
+                    context,
+                    request.key(),
+                    now -> runFrom(
+                            opened,
+                            now.map(cursor.get()::atMost).orElse(cursor.get()),
+                            covered ? StartAt.LATEST : request.start()));
         } else if (request.needsInitialCursor()) {
             ReplayCursor.now(
                     context,

@@ -2,6 +2,8 @@ package dev.banyan.server.admin.routes;
 
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.SubscribeOptions;
+import dev.banyan.overlay.Subscription;
 import dev.banyan.server.admin.json.TopicLine;
 import dev.banyan.server.admin.request.BadRequestException;
 import java.time.Duration;
@@ -33,6 +35,7 @@ final class EventStream {
     /** Null for a durable subscription, whose position the node keeps. */
     private final @Nullable ResumePoint point;
 
+    private final CursorTracker cursors = new CursorTracker();
     private final ListenOptions options;
     private final boolean resumed;
     private final boolean interrupted;
@@ -51,9 +54,10 @@ final class EventStream {
                                 new BadRequestException("the header Last-Event-ID must be the ID of an event, was "
                                         + BadRequestException.quoted(id))));
         this.point = durable ? null : last.orElseGet(() -> ResumePoint.of(requested, run, now));
-        this.options = last.map(from ->
+        ListenOptions start = last.map(from ->
                         from.options(retention).withSlowPolicy(requested.basic().slowPolicy()))
                 .orElse(requested);
+        this.options = durable ? start : start.withCursor();
         this.resumed = last.isPresent();
         this.interrupted = last.isPresent() && last.get().resume(run, now, retention, lastInterruption);
         this.sendsLastValues = options.startsWithLast();
@@ -68,6 +72,18 @@ final class EventStream {
     /** The options with which to subscribe. */
     ListenOptions options() {
         return options;
+    }
+
+    /** Follows the cursor of the subscription. Apply it directly to the source. */
+    Source<SubscriptionEvent, Subscription> follow(Source<SubscriptionEvent, Subscription> source) {
+        if (point == null) {
+            return source;
+        }
+        // A subscription to new messages uses the stores only for its cursor, and has no replay to end.
+        boolean replays =
+                options.startsWithLast() || !(options.basic().start() instanceof SubscribeOptions.Start.Latest);
+        return cursors.follow(source.filter(event ->
+                replays || event.delivery() == null || !event.delivery().marksEndOfReplay()));
     }
 
     Source<ByteString, NotUsed> body(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
@@ -93,6 +109,7 @@ final class EventStream {
         Delivery<byte[]> delivery = event.delivery();
         String type = event.line().type();
         if (point != null && delivery != null) {
+            cursors.written();
             // A resumed subscription passes over all retained publishers again.
             if (resumed && type.equals(TopicLine.ENDED) && !point.isReading(delivery.publisher())) {
                 return ByteString.emptyByteString();
@@ -116,6 +133,9 @@ final class EventStream {
     }
 
     private ByteString end() {
+        if (point != null) {
+            cursors.cursor().ifPresent(point::moveCursor);
+        }
         return point == null || sendsLastValues ? EVENT_END : ByteString.fromString("\nid: " + point.id() + "\n\n");
     }
 }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
@@ -23,6 +24,9 @@ final class PublisherPositions {
     private static final long CLOSED = 0;
 
     private static final long BEYOND_ANY_MESSAGE = Long.MAX_VALUE / 2;
+
+    /** The cursor travels as the entry of a node with this prefix, which no node has. Nodes of release 0.2.0 accept such an ID, and pass the entry on. */
+    private static final String CURSOR = "\0";
 
     private record Incarnation(String node, long life) {}
 
@@ -45,6 +49,24 @@ final class PublisherPositions {
     /** Whether an entry has been dropped. */
     boolean isIncomplete() {
         return incomplete;
+    }
+
+    /** See {@link dev.banyan.overlay.Subscription#cursor}. */
+    Optional<String> cursor() {
+        return ranges.stream()
+                .filter(PublisherPositions::isCursor)
+                .findFirst()
+                .map(range -> range.owner().node().substring(CURSOR.length()));
+    }
+
+    /** Sets the cursor, as the entry that is dropped last. */
+    void cursor(String cursor) {
+        ranges.removeIf(PublisherPositions::isCursor);
+        ranges.add(0, new Range(new Incarnation(CURSOR + cursor, 0), 0, 0, 1));
+    }
+
+    private static boolean isCursor(Range range) {
+        return range.owner().node().startsWith(CURSOR);
     }
 
     boolean isOpen(PublisherId publisher) {
@@ -85,6 +107,9 @@ final class PublisherPositions {
     Map<PublisherId, Long> processed() {
         Map<PublisherId, Long> processed = new HashMap<>();
         for (Range range : ranges) {
+            if (isCursor(range)) {
+                continue;
+            }
             IntStream.rangeClosed(range.first(), range.last())
                     .forEach(number -> processed.putIfAbsent(
                             new PublisherId(range.owner().node(), range.owner().life(), number),

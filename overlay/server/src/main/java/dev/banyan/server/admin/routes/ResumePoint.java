@@ -15,8 +15,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The position of a subscriber, which it holds as the ID of its last event. The node stores nothing, so an ID is valid on every node and after a restart. Where
- * the ID cannot be exact, messages are repeated, or an interruption is reported. Not thread-safe; has no clock.
+ * The position of a subscriber, which it holds as the ID of its last event. The node stores nothing, so an ID is valid on every node and after a restart. Durable
+ * topics continue from a cursor, and other topics from a time. Where the ID cannot be exact, messages are repeated, or an interruption is reported. Not thread-safe; has no clock.
  */
 final class ResumePoint {
     private static final String VERSION = "1";
@@ -78,6 +78,7 @@ final class ResumePoint {
 
     /** Returns at most 1,024 characters that need no escaping. */
     String id() {
+        positions.cursor().ifPresent(positions::cursor);
         long startMicros = start.getEpochSecond() * MICROS_PER_SECOND + start.getLong(ChronoField.MICRO_OF_SECOND);
         return String.join(
                 ".",
@@ -91,7 +92,8 @@ final class ResumePoint {
 
     /** Returns the options that continue from here. A message can arrive late by as much as the retention, so forgotten publishers are repeated for that long. */
     ListenOptions options(Duration retention) {
-        return ListenOptions.after(positions.processed(), resumedStart(retention));
+        ListenOptions options = ListenOptions.after(positions.processed(), resumedStart(retention));
+        return positions.cursor().map(options::withCursor).orElse(options);
     }
 
     private Instant resumedStart(Duration retention) {
@@ -123,6 +125,11 @@ final class ResumePoint {
     /** Whether the subscriber has read from this publisher and has not been told that it closed. */
     boolean isReading(PublisherId publisher) {
         return positions.isOpen(publisher);
+    }
+
+    /** Records a {@link dev.banyan.overlay.Subscription#cursor} that covers only what has been {@link #delivered}. */
+    void moveCursor(String cursor) {
+        positions.cursor(cursor);
     }
 
     void ready(Instant now) {

@@ -97,8 +97,9 @@ final class SubscribeRoutes extends AllDirectives {
         if (sse.isEmpty() && request.getHeader("Last-Event-ID").isPresent()) {
             throw new BadRequestException("the header Last-Event-ID requires 'Accept: text/event-stream'");
         }
-        Source<SubscriptionEvent, Subscription> source =
-                source(access, topic, query, sse.map(EventStream::options).orElse(requested));
+        Source<SubscriptionEvent, Subscription> source = sse.map(
+                        stream -> stream.follow(source(access, topic, query, stream.options())))
+                .orElseGet(() -> source(access, topic, query, requested));
         OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
         return onSuccess(
                 vacate(requested, topic),

@@ -1,0 +1,45 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.Subscription;
+import java.util.ArrayDeque;
+import java.util.Optional;
+import java.util.Queue;
+import org.apache.pekko.stream.javadsl.Source;
+import org.jspecify.annotations.Nullable;
+
+/** Holds back the cursor of a subscription until the deliveries that it covers have passed the buffers of the stream and are written. Thread-safe. */
+final class CursorTracker {
+
+    /** For each delivery that is emitted and not written, the cursor that covers its predecessors. The buffers of the stream bound it. */
+    private final Queue<Optional<String>> unwritten = new ArrayDeque<>();
+
+    private @Nullable Subscription subscription;
+
+    /** Returns the source, whose deliveries must all be reported as {@link #written}. */
+    <T> Source<T, Subscription> follow(Source<T, Subscription> source) {
+        return source.map(this::emitted).mapMaterializedValue(this::started);
+    }
+
+    private synchronized Subscription started(Subscription started) {
+        subscription = started;
+        return started;
+    }
+
+    private synchronized <T> T emitted(T delivery) {
+        unwritten.add(latest());
+        return delivery;
+    }
+
+    private Optional<String> latest() {
+        return subscription == null ? Optional.empty() : subscription.cursor();
+    }
+
+    synchronized void written() {
+        unwritten.poll();
+    }
+
+    /** The latest cursor that covers only written deliveries. */
+    synchronized Optional<String> cursor() {
+        return unwritten.isEmpty() ? latest() : unwritten.element();
+    }
+}
