@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -142,5 +143,16 @@ public interface Topic<T> {
     /** As {@link #onMessage(Consumer)}, with options, such as an error handler. */
     default Subscription onMessage(ListenOptions options, Consumer<? super Delivery.Message<T>> onMessage) {
         throw new UnsupportedOperationException("Topic.onMessage is not implemented");
+    }
+
+    /**
+     * Deletes the messages that are stored so far, on all stores of this durable topic. A store that is offline does so when it returns. Durable names get a
+     * gap. Messages that are published after the stage completes are not affected.
+     *
+     * @return a stage that completes when the online stores have finished, or after 8 s with the unfinished ones as pending; it fails with an
+     *     {@link OverlayException} if no node stores the topic, or no store has recorded the purge
+     */
+    default CompletionStage<PurgeResult> purge() {
+        throw new UnsupportedOperationException("Topic.purge is not implemented");
     }
 }

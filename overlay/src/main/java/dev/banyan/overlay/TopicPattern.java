@@ -1,5 +1,6 @@
 package dev.banyan.overlay;
 
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -65,5 +66,10 @@ public interface TopicPattern<T> {
     /** As {@link #listen(SubscribeOptions, Consumer)}, with further options. The topic of a notice is the pattern. */
     default Subscription listen(ListenOptions options, Consumer<? super TopicDelivery<T>> listener) {
         throw new UnsupportedOperationException("TopicPattern.listen is not implemented");
+    }
+
+    /** As {@link Topic#purge}, for all matching topics. */
+    default CompletionStage<PurgeResult> purge() {
+        throw new UnsupportedOperationException("TopicPattern.purge is not implemented");
     }
 }

@@ -3,12 +3,14 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.TopicDelivery;
 import dev.banyan.overlay.TopicPattern;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.pekko.stream.javadsl.Source;
@@ -25,6 +27,11 @@ final class LivePattern<T> implements TopicPattern<T> {
     LivePattern(TopicWiring wiring, TopicCodec<T> codec) {
         this.wiring = wiring;
         this.codec = Objects.requireNonNull(codec, "codec");
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge() {
+        return wiring.purge();
     }
 
     @Override

@@ -6,12 +6,14 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.listener.SerialExecutor;
 import java.util.Objects;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -29,6 +31,11 @@ final class LiveTopic<T> implements Topic<T> {
     LiveTopic(TopicWiring wiring, TopicCodec<T> codec) {
         this.wiring = wiring;
         this.codec = codec;
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge() {
+        return wiring.purge();
     }
 
     @Override

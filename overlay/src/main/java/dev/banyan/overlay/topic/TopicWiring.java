@@ -1,9 +1,11 @@
 package dev.banyan.overlay.topic;
 
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.topicstore.DurableTopics;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionStage;
 
 /**
  * What the publishers and subscriptions of a topic use.
@@ -21,4 +23,8 @@ record TopicWiring(
         RecipientResolver addressees,
         Set<ListenerSubscription<?>> listeners,
         String key,
-        Optional<DurableTopics> durable) {}
+        Optional<DurableTopics> durable) {
+    CompletionStage<PurgeResult> purge() {
+        return durable.orElseThrow().purge(key).whenCompleteAsync((result, failure) -> {}, runtime.callbacks());
+    }
+}

@@ -3,6 +3,7 @@ package dev.banyan.overlay.topicstore;
 import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.tree.config.Section;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -11,10 +12,19 @@ import java.util.List;
  * @param patterns the topics that this node stores
  * @param storeWait how long a subscription waits for a store that is offline
  * @param outageMax how long a store can be down and still obtain all messages from the memory of other nodes
+ * @param retention a topic has the first rule that matches it
  */
 public record DurableSettings(
-        List<String> patterns, Duration maxAge, long maxBytes, Duration storeWait, Duration outageMax) {
+        List<String> patterns,
+        Duration maxAge,
+        long maxBytes,
+        Duration storeWait,
+        Duration outageMax,
+        List<RetentionRule> retention) {
     static final int PATTERNS_MAX = 32;
+    static final long BYTES_MAX = 1L << 43;
+
+    private static final String RETENTION = "durable-retention";
 
     /** Reads {@code banyan.topic}; errors name the full key. */
     public static DurableSettings from(Section topic, int messageBytesMax, Duration retain) {
@@ -29,12 +39,67 @@ public record DurableSettings(
                 throw topic.bad("durable", "'" + pattern + "' is not a topic pattern: " + e.getMessage());
             }
         }
+        Duration maxAge = topic.positiveDuration("durable-max-age", Duration.ofDays(7));
+        long bytesMin = 2L * messageBytesMax;
         return new DurableSettings(
                 patterns,
-                topic.positiveDuration("durable-max-age", Duration.ofDays(7)),
-                topic.bytesBetween(
-                        2L * messageBytesMax, 1L << 43, "durable-max-bytes", Math.max(1L << 30, 2L * messageBytesMax)),
+                maxAge,
+                topic.bytesBetween(bytesMin, BYTES_MAX, "durable-max-bytes", Math.max(1L << 30, bytesMin)),
                 topic.duration("store-wait", Duration.ofMinutes(10)),
-                retain.dividedBy(2));
+                retain.dividedBy(2),
+                readRetention(topic, patterns, maxAge, bytesMin));
+    }
+
+    private static List<RetentionRule> readRetention(
+            Section topic, List<String> stored, Duration maxAge, long bytesMin) {
+        List<String> texts = topic.texts(RETENTION, List.of());
+        if (texts.size() > PATTERNS_MAX) {
+            throw topic.bad(RETENTION, "must have at most " + PATTERNS_MAX + " rules, had " + texts.size());
+        }
+        List<RetentionRule> rules = new ArrayList<>();
+        for (String text : texts) {
+            RetentionRule rule;
+            try {
+                rule = RetentionRule.parse(text, maxAge, bytesMin);
+            } catch (IllegalArgumentException e) {
+                throw topic.bad(RETENTION, "'" + text + "' is not a rule: " + e.getMessage());
+            }
+            // Either mistake would silently delete messages that the rule was meant to keep.
+            String key = rule.pattern().key();
+            if (!stored.isEmpty() && !KnownStore.covers(stored, key, false)) {
+                throw topic.bad(RETENTION, "'" + text + "' matches no topic of " + topic.full("durable"));
+            }
+            if (KnownStore.covers(
+                    rules.stream().map(earlier -> earlier.pattern().text()).toList(), key, true)) {
+                throw topic.bad(
+                        RETENTION, "'" + text + "' never applies, because an earlier rule matches first; move it up");
+            }
+            rules.add(rule);
+        }
+        return List.copyOf(rules);
+    }
+
+    /** Returns the number of a topic's rule, from 1; 0 if it has none. */
+    int ruleOf(String topic) {
+        for (int i = 0; i < retention.size(); i++) {
+            if (retention.get(i).pattern().matches(topic)) {
+                return i + 1;
+            }
+        }
+        return 0;
+    }
+
+    /** Returns the limits for a result of {@link #ruleOf}. */
+    RetentionRule rule(int number) {
+        return number == 0
+                ? new RetentionRule(new TopicFilter(">"), maxAge, RetentionRule.UNLIMITED, RetentionRule.UNLIMITED)
+                : retention.get(number - 1);
+    }
+
+    /** The longest time for which any message is kept. */
+    Duration longestAge() {
+        return retention.stream()
+                .map(RetentionRule::maxAge)
+                .reduce(maxAge, (one, other) -> one.compareTo(other) > 0 ? one : other);
     }
 }

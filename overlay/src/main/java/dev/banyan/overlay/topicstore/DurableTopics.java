@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
@@ -13,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -133,6 +135,16 @@ public final class DurableTopics {
     /** Asks the members what they store, and for their durable subscribers. */
     public CompletionStage<DurableReport> report(Collection<String> members) {
         return service.get().report(members);
+    }
+
+    /** Deletes the stored messages of a topic, or of the key of a pattern, on all stores. The result completes on the loop. */
+    public CompletionStage<PurgeResult> purge(String key) {
+        return service.get().purge(key);
+    }
+
+    /** Returns the latest purges, newest first. */
+    public CompletionStage<List<PurgeResult>> purges() {
+        return service.get().purges();
     }
 
     /** Deletes a durable name of this node, and returns whether it existed. Fails while it is in use. */

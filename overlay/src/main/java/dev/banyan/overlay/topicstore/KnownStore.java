@@ -65,15 +65,16 @@ record KnownStore(
 
     /** Whether it stores a topic, or some topic that matches the key of a pattern. */
     boolean storesAnyOf(String key) {
-        return stores(key, false);
+        return covers(patterns, key, false);
     }
 
     /** Whether it stores a topic, or every topic that matches the key of a pattern. */
     boolean storesAllOf(String key) {
-        return stores(key, true);
+        return covers(patterns, key, true);
     }
 
-    private boolean stores(String key, boolean all) {
+    /** Whether one of the patterns matches all topics of a key, or else some. */
+    static boolean covers(List<String> patterns, String key, boolean all) {
         TopicFilter wanted = TopicFilter.ofKey(key);
         return patterns.stream()
                 .anyMatch(pattern -> wanted == null

@@ -73,6 +73,12 @@ final class MergedStream {
     private final NavigableMap<Long, Buffered> buffer = new TreeMap<>();
     private boolean announced;
 
+    /** The messages up to this number are never delivered. */
+    private long purged;
+
+    /** Those up to this number are delivered only from a store's response, and not from the buffer. */
+    private long removed;
+
     MergedStream(Bookmark bookmark, Output output) {
         this.bookmark = bookmark;
         this.output = output;
@@ -109,9 +115,34 @@ final class MergedStream {
         return buffer.isEmpty() ? bookmark.known : buffer.firstKey() - 1;
     }
 
-    void add(Chunk chunk, boolean pinned) {
-        bookmark.known = Math.max(bookmark.known, chunk.last());
-        skipEarly(chunk);
+    /** Drops what a store has removed from the buffer, which the memory of other nodes may have supplied. */
+    void remove(Removed messages) {
+        purged = Math.max(purged, messages.purged());
+        removed = Math.max(removed, messages.upTo());
+        while (!buffer.isEmpty() && buffer.firstKey() <= removed) {
+            Buffered first = buffer.pollFirstEntry().getValue();
+            count(first, -1);
+            add(first.chunk(), first.pinned());
+        }
+    }
+
+    /** Reports the purged messages as missing. Returns false if the next one is not among them. */
+    boolean skipPurged() {
+        long upTo = Math.min(purged, bookmark.known);
+        if (upTo <= sent) {
+            return false;
+        }
+        giveUpTo(upTo);
+        return true;
+    }
+
+    void add(Chunk whole, boolean pinned) {
+        bookmark.known = Math.max(bookmark.known, whole.last());
+        skipEarly(whole);
+        if (whole.last() <= removed) {
+            return;
+        }
+        Chunk chunk = whole.slice(removed + 1, whole.last());
         Buffered same = buffer.get(chunk.first());
         if (chunk.last() > sent && (same == null || same.chunk().last() < chunk.last())) {
             if (same != null) {
@@ -164,7 +195,7 @@ final class MergedStream {
     /** Sends the messages of a chunk up to a number. Returns false if a hole precedes it. */
     boolean send(Chunk chunk, long upTo) {
         skipEarly(chunk);
-        if (chunk.first() > sent + 1) {
+        if (chunk.first() > sent + 1 || sent < purged) {
             return false;
         }
         long last = Math.min(chunk.last(), upTo);

@@ -34,31 +34,36 @@ final class MessageDatabase implements AutoCloseable {
 
     private static final long HEARTBEAT_MILLIS = 10_000;
 
-    private record StreamRow(long id, StreamSummary summary, long bytes, long expired, long expiredMicros) {
+    private record StreamRow(
+            long id, StreamSummary summary, long bytes, long expired, long expiredMicros, Removed removed) {
         static StreamRow read(ResultSet row) throws SQLException {
             StreamKey key = new StreamKey(
                     row.getString("topic"),
                     new PublisherId(row.getString("node"), row.getLong("life"), row.getInt("number")));
             NumberRanges synced = NumberRanges.decode(Objects.requireNonNullElse(row.getBytes("synced"), new byte[0]));
+            Removed removed = new Removed(row.getLong("purged"), row.getLong("trimmed"));
             StreamSummary summary = new StreamSummary(
                     key,
                     row.getLong("revision"),
-                    synced,
+                    // Removed messages count as synced, so that they are neither recorded nor copied again.
+                    removed.upTo() == 0 ? synced : synced.plus(1, removed.upTo()),
                     row.getLong("last"),
                     row.getBoolean("closed"),
                     row.getLong("micros"),
                     0,
-                    List.of());
+                    List.of(),
+                    removed.ifAny());
             return new StreamRow(
                     row.getLong("id"),
                     summary,
                     row.getLong("bytes"),
                     row.getLong("expired"),
-                    row.getLong("expired_micros"));
+                    row.getLong("expired_micros"),
+                    removed);
         }
     }
 
-    private record StoredChunk(long id, Chunk chunk, boolean intact) {
+    record StoredChunk(long id, Chunk chunk, boolean intact) {
         static StoredChunk read(ResultSet row) throws SQLException {
             Chunk chunk = new Chunk(
                     row.getLong("first"),
@@ -80,6 +85,7 @@ final class MessageDatabase implements AutoCloseable {
     private final StoreCounters counters;
     private final StoreExpiry expiry;
     private final StoreLog log;
+    private final StorePurges purges;
     private final StoreClock clock;
     private final long id;
 
@@ -87,6 +93,7 @@ final class MessageDatabase implements AutoCloseable {
     MessageDatabase(Sqlite sql, DurableSettings settings, StoreClock clock) throws SQLException, IOException {
         this.clock = clock;
         this.log = new StoreLog(sql);
+        this.purges = new StorePurges(sql, log, clock);
         this.sql = sql;
         this.settings = settings;
         this.counters = new StoreCounters(sql);
@@ -95,6 +102,7 @@ final class MessageDatabase implements AutoCloseable {
             StoreSchema.migrate(sql);
             this.id = counters.get("id");
             restoreClock();
+            expiry.assignRules();
         } catch (SQLException | IOException e) {
             sql.close();
             throw e;
@@ -116,6 +124,10 @@ final class MessageDatabase implements AutoCloseable {
     /** Random, and never 0. */
     long id() {
         return id;
+    }
+
+    StorePurges purges() {
+        return purges;
     }
 
     StoreExpiry expiry() {
@@ -142,6 +154,7 @@ final class MessageDatabase implements AutoCloseable {
     /** Applies all updates or none, with one sync. */
     void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
         sql.transaction(() -> {
+            long bytesBefore = counters.get("bytes");
             List<StoreUpdate> run = new ArrayList<>();
             // Each run of one stream gets its own mark, so that the log keeps the order of arrival.
             for (StoreUpdate update : updates) {
@@ -156,19 +169,20 @@ final class MessageDatabase implements AutoCloseable {
             if (!run.isEmpty()) {
                 apply(run, nowMillis);
             }
-            expiry.enforceSizeLimit();
+            expiry.enforceSizeLimits(counters.get("bytes") - bytesBefore);
         });
     }
 
     /** A new row has revision 0, so that a stream of which only marks are known is not listed. */
     private StreamRow findOrCreate(StreamKey key) throws SQLException {
         sql.update(
-                "INSERT OR IGNORE INTO streams (topic, node, life, number, micros, revision) VALUES (?, ?, ?, ?, ?, 0)",
+                "INSERT OR IGNORE INTO streams (topic, node, life, number, micros, revision, rule) VALUES (?, ?, ?, ?, ?, 0, ?)",
                 key.topic(),
                 key.publisher().node(),
                 key.publisher().life(),
                 key.publisher().number(),
-                StreamSummary.UNKNOWN_TIME);
+                StreamSummary.UNKNOWN_TIME,
+                settings.ruleOf(key.topic()));
         return find(key).orElseThrow();
     }
 
@@ -238,6 +252,7 @@ final class MessageDatabase implements AutoCloseable {
                 if (mark.last() >= row.expired()) {
                     log.add(row.id(), row.summary().stream().topic(), mark.last(), mark.stamp());
                 }
+                purges.marked(row.id(), row.summary().stream().topic(), mark.last(), mark.stamp());
             }
         });
     }
@@ -294,9 +309,10 @@ final class MessageDatabase implements AutoCloseable {
             revision = summary.revision();
             if (wanted.test(summary)) {
                 boolean inline = request.withContent() && row.bytes() <= INLINE_BYTES_MAX;
-                listed.add(summary.with(
-                        log.stampOf(row.id(), summary.last()),
-                        inline ? chunks(row, 1, summary.last(), RESPONSE_BYTES) : List.of()));
+                listed.add(summary.without(removed(row))
+                        .with(
+                                log.stampOf(row.id(), summary.last()),
+                                inline ? chunks(row, 1, summary.last(), RESPONSE_BYTES) : List.of()));
                 bytes += inline ? row.bytes() : 0;
             }
         }
@@ -327,11 +343,10 @@ final class MessageDatabase implements AutoCloseable {
                 break;
             }
             if (!indexes.containsKey(row.stream())) {
+                StreamRow stream = sql.query("SELECT * FROM streams WHERE id = ?", StreamRow::read, row.stream())
+                        .get(0);
                 Optional<StreamSummary> summary =
-                        sql.query("SELECT * FROM streams WHERE id = ?", StreamRow::read, row.stream()).stream()
-                                .map(StreamRow::summary)
-                                .filter(wanted)
-                                .findFirst();
+                        Optional.of(stream.summary().without(removed(stream))).filter(wanted);
                 indexes.put(row.stream(), summary.isPresent() ? streams.size() : -1);
                 summary.ifPresent(streams::add);
             }
@@ -386,13 +401,20 @@ final class MessageDatabase implements AutoCloseable {
     private StoreMessage.Content read(StoreMessage.Read request, long roomBytes) throws SQLException {
         StreamRow row = find(request.stream()).orElse(null);
         if (row == null) {
-            return new StoreMessage.Content(List.of(), 0, 0);
+            return new StoreMessage.Content(List.of(), 0, 0, null);
         }
         long tooEarly = tooEarly(row, request);
         return new StoreMessage.Content(
                 chunks(row, Math.max(request.from(), tooEarly + 1), request.to(), roomBytes),
                 row.summary().last(),
-                tooEarly);
+                tooEarly,
+                removed(row).ifAny());
+    }
+
+    /** Includes the surplus that is still stored. */
+    private Removed removed(StreamRow row) throws SQLException {
+        long hidden = expiry.hiddenUpTo(row.summary().stream().topic(), row.id());
+        return new Removed(row.removed().purged(), Math.max(row.removed().surplus(), hidden));
     }
 
     /** See {@link StoreMessage.Content#tooEarly}. */
@@ -414,7 +436,7 @@ final class MessageDatabase implements AutoCloseable {
 
     private List<Chunk> chunks(StreamRow stream, long from, long to, long roomBytes) throws SQLException {
         List<Chunk> chunks = new ArrayList<>();
-        long next = from;
+        long next = Math.max(from, removed(stream).upTo() + 1);
         long bytes = 0;
         while (next <= to && bytes < roomBytes) {
             List<StoredChunk> found = sql.query(
@@ -437,7 +459,7 @@ final class MessageDatabase implements AutoCloseable {
         return chunks;
     }
 
-    private static long checksum(long stream, Chunk chunk) {
+    static long checksum(long stream, Chunk chunk) {
         CRC32C crc = new CRC32C();
         crc.update(ByteBuffer.allocate(3 * Long.BYTES)
                 .putLong(stream)

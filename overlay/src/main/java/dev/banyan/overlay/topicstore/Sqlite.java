@@ -1,6 +1,9 @@
 package dev.banyan.overlay.topicstore;
 
 import java.io.File;
+import java.io.FileNotFoundException;
+import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -15,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.sqlite.JDBC;
 import org.sqlite.SQLiteJDBCLoader;
 
@@ -36,6 +40,7 @@ final class Sqlite implements AutoCloseable {
 
     private final Connection connection;
     private final Map<String, PreparedStatement> prepared = new HashMap<>();
+    private @Nullable RandomAccessFile rawFile;
 
     Sqlite(Path file) throws SQLException {
         loadLibrary();
@@ -50,7 +55,7 @@ final class Sqlite implements AutoCloseable {
                 script("PRAGMA page_size = 16384; PRAGMA auto_vacuum = INCREMENTAL");
             }
             script(
-                    "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 33554432; PRAGMA cache_size = -8192; PRAGMA temp_store = MEMORY");
+                    "PRAGMA journal_mode = WAL; PRAGMA synchronous = FULL; PRAGMA fullfsync = ON; PRAGMA journal_size_limit = 33554432; PRAGMA cache_size = -8192; PRAGMA temp_store = MEMORY; PRAGMA secure_delete = ON");
         } catch (SQLException e) {
             connection.close();
             throw e;
@@ -140,8 +145,28 @@ final class Sqlite implements AutoCloseable {
         return statement;
     }
 
+    /** Returns the file itself. It stays open with the connection, because closing any descriptor of a file releases the locks that the process has on it. */
+    RandomAccessFile rawFile() throws SQLException, IOException {
+        if (rawFile == null) {
+            File path = new File(
+                    query("PRAGMA database_list", row -> row.getString("file")).get(0));
+            if (!path.isFile()) {
+                throw new FileNotFoundException(path + " has been deleted");
+            }
+            rawFile = new RandomAccessFile(path, "rw");
+        }
+        return rawFile;
+    }
+
     @Override
     public void close() throws SQLException {
         connection.close();
+        try {
+            if (rawFile != null) {
+                rawFile.close();
+            }
+        } catch (IOException e) {
+            throw new SQLException(e.getMessage(), e);
+        }
     }
 }

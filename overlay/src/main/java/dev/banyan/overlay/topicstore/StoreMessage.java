@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The requests to a store, all idempotent, and its responses. The names of types and components are the wire format. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -29,6 +30,10 @@ import java.util.stream.Stream;
     @JsonSubTypes.Type(value = StoreMessage.FindStamps.class, name = "find-stamps"),
     @JsonSubTypes.Type(value = StoreMessage.FindNumbers.class, name = "find-numbers"),
     @JsonSubTypes.Type(value = StoreMessage.Found.class, name = "found"),
+    @JsonSubTypes.Type(value = StoreMessage.ListPurges.class, name = "list-purges"),
+    @JsonSubTypes.Type(value = StoreMessage.Purges.class, name = "purges"),
+    @JsonSubTypes.Type(value = StoreMessage.ApplyPurges.class, name = "apply-purges"),
+    @JsonSubTypes.Type(value = StoreMessage.Purged.class, name = "purged"),
     @JsonSubTypes.Type(value = StoreMessage.Failed.class, name = "failed")
 })
 sealed interface StoreMessage {
@@ -37,6 +42,11 @@ sealed interface StoreMessage {
 
     /** The most items in one request. */
     int BATCH_MAX = 512;
+
+    /** Whether this is a request whose response can contain messages. */
+    default boolean readsMessages() {
+        return this instanceof ListStreams || this instanceof Read || this instanceof ReadMany;
+    }
 
     /** Whether this response has only well-formed chunks, and only of what was requested. */
     default boolean answers(StoreMessage request) {
@@ -110,8 +120,13 @@ sealed interface StoreMessage {
      * @param chunks without a hole between them
      * @param last the highest number that the store knows to exist
      * @param tooEarly the messages up to this number precede the start time
+     * @param removed null for nothing
      */
-    record Content(List<Chunk> chunks, long last, long tooEarly) implements StoreMessage {
+    record Content(
+            List<Chunk> chunks,
+            long last,
+            long tooEarly,
+            @Nullable Removed removed) implements StoreMessage {
         @Override
         public boolean answers(StoreMessage request) {
             return request instanceof Read read
@@ -199,6 +214,37 @@ sealed interface StoreMessage {
             return values.size() == asked && values.stream().allMatch(Objects::nonNull);
         }
     }
+
+    /**
+     * Lists the purges in the order in which the store learned them, or in reverse.
+     *
+     * @param clock as in {@link RaiseClock}
+     */
+    record ListPurges(long afterSequence, boolean newestFirst, long clock) implements StoreMessage {}
+
+    /**
+     * Answers {@link ListPurges}.
+     *
+     * @param sequence where the next page starts
+     */
+    record Purges(List<Purge> purges, long sequence, boolean more, long clock) implements StoreMessage {
+        @Override
+        public boolean answers(StoreMessage request) {
+            return request instanceof ListPurges
+                    && purges != null
+                    && purges.stream().allMatch(purge -> purge != null && purge.isValid());
+        }
+    }
+
+    /** Applies the purges that the store lacks, and asks how far it is. */
+    record ApplyPurges(List<Purge> purges) implements StoreMessage {}
+
+    /**
+     * Answers {@link ApplyPurges}.
+     *
+     * @param completeUpTo those of the purges with at most this stamp have left no message in the store's files
+     */
+    record Purged(long completeUpTo) implements StoreMessage {}
 
     /** Answers any request, and stands in for a response that did not arrive. */
     record Failed(String cause) implements StoreMessage {}

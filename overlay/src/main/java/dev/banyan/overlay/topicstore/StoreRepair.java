@@ -21,6 +21,7 @@ final class StoreRepair {
     private final KnownStore peer;
     private @Nullable Runnable next = this::resume;
     private long pausedNanos;
+    private long marksCopiedUpTo;
     /** The revision after which the current page begins. */
     private long listedAfter;
 
@@ -55,23 +56,33 @@ final class StoreRepair {
 
     /** The request and the response also keep the two clocks in step. */
     private void readLog(long stamp) {
-        client.ask(
-                peer, new StoreMessage.ReadLog(listing(0), stamp, store.clock().next()), response -> {
-                    if (!(response instanceof StoreMessage.LogPage page)) {
-                        pause(this::resume);
-                    } else if (page.marks().isEmpty() && !page.more()) {
-                        store.clock().observe(page.upTo());
-                        resumeListing();
-                    } else {
-                        store.access(
-                                database -> {
-                                    database.copyMarks(peer, page);
-                                    return page.more() ? (Runnable) () -> readLog(page.upTo()) : this::resumeListing;
-                                },
-                                Runnable::run,
-                                cause -> pause(this::resume));
-                    }
-                });
+        long clock = store.clock().next();
+        client.ask(peer, new StoreMessage.ReadLog(listing(0), stamp, clock), response -> {
+            if (!(response instanceof StoreMessage.LogPage page)) {
+                pause(this::resume);
+            } else if (page.marks().isEmpty() && !page.more()) {
+                store.clock().observe(page.upTo());
+                logCopied(clock);
+            } else {
+                store.access(
+                        database -> {
+                            database.copyMarks(peer, page);
+                            return page.more() ? (Runnable) () -> readLog(page.upTo()) : () -> logCopied(clock);
+                        },
+                        Runnable::run,
+                        cause -> pause(this::resume));
+            }
+        });
+    }
+
+    private void logCopied(long clock) {
+        marksCopiedUpTo = clock;
+        resumeListing();
+    }
+
+    /** Returns a stamp up to which this store has all marks that the peer has made. */
+    long marksCopiedUpTo() {
+        return marksCopiedUpTo;
     }
 
     private void resumeListing() {

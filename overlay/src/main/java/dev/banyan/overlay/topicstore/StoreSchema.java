@@ -28,7 +28,7 @@ final class StoreSchema {
 
     /**
      * Version 3 adds the {@link StoreLog}. Existing chunks are marked in the order in which they were stored. Of the expired messages of a stream, the last mark
-     * remains, which places their gap.
+     * remains, which places their gap. So does the last purged one, from which other stores learn what a purge covers.
      */
     private static final String ADD_ORDER = """
     CREATE TABLE topics (id INTEGER PRIMARY KEY, name TEXT UNIQUE);
@@ -54,7 +54,7 @@ final class StoreSchema {
         INSERT OR IGNORE INTO topics (name) VALUES (new.topic);
     END;
     CREATE TRIGGER expired_marks AFTER UPDATE OF expired ON streams WHEN new.expired > old.expired BEGIN
-        DELETE FROM marks WHERE stream = new.id
+        DELETE FROM marks WHERE stream = new.id AND last != new.purged
             AND last < (SELECT max(last) FROM marks WHERE stream = new.id AND last <= new.expired);
     END;
     CREATE TRIGGER forgotten_marks AFTER DELETE ON streams BEGIN
@@ -63,8 +63,52 @@ final class StoreSchema {
     END;
     """;
 
+    /**
+     * Version 3 also adds what {@link StoreExpiry} and {@link StorePurges} need. Of a stream's first stored message, {@code head} is the number, {@code oldest}
+     * the time of storing, and {@code head_stamp} the stamp. The messages up to {@code purged} and {@code trimmed} are never stored again.
+     */
+    private static final String ADD_RETENTION = """
+    DROP INDEX ages;
+    ALTER TABLE streams ADD COLUMN rule INTEGER DEFAULT 0;
+    ALTER TABLE streams ADD COLUMN head INTEGER;
+    ALTER TABLE streams ADD COLUMN oldest INTEGER;
+    ALTER TABLE streams ADD COLUMN head_stamp INTEGER;
+    ALTER TABLE streams ADD COLUMN purged INTEGER DEFAULT 0;
+    ALTER TABLE streams ADD COLUMN trimmed INTEGER DEFAULT 0;
+    UPDATE streams SET (head, oldest) =
+        (SELECT first, stored FROM chunks WHERE stream = streams.id ORDER BY last LIMIT 1) WHERE messages > 0;
+    CREATE INDEX ages ON streams (rule, oldest) WHERE oldest IS NOT NULL;
+    CREATE INDEX heads ON streams (topic, head_stamp) WHERE head_stamp IS NOT NULL;
+    CREATE INDEX unerased ON streams (id) WHERE head <= purged;
+    CREATE TABLE topic_counts (topic TEXT PRIMARY KEY, rule INTEGER, messages INTEGER) WITHOUT ROWID;
+    CREATE INDEX counts ON topic_counts (rule, messages);
+    CREATE TABLE purges (sequence INTEGER PRIMARY KEY AUTOINCREMENT, key BLOB UNIQUE, pattern INTEGER, stamp INTEGER,
+        author TEXT, millis INTEGER);
+    CREATE INDEX purge_stamps ON purges (pattern, stamp);
+    CREATE TRIGGER new_head AFTER UPDATE OF messages ON streams
+        WHEN new.head IS NOT (SELECT first FROM chunks WHERE stream = new.id ORDER BY last LIMIT 1) BEGIN
+        UPDATE streams SET (head, oldest) =
+            (SELECT first, stored FROM chunks WHERE stream = new.id ORDER BY last LIMIT 1) WHERE id = new.id;
+    END;
+    CREATE TRIGGER new_head_stamp AFTER UPDATE OF head, rule ON streams WHEN new.rule > 0 OR old.rule > 0 BEGIN
+        UPDATE streams SET head_stamp = (SELECT stamp FROM marks
+            WHERE stream = new.id AND last >= new.head AND new.rule > 0 ORDER BY last LIMIT 1) WHERE id = new.id;
+    END;
+    CREATE TRIGGER earlier_head_stamp AFTER INSERT ON marks BEGIN
+        UPDATE streams SET head_stamp = new.stamp WHERE id = new.stream AND head <= new.last AND head_stamp > new.stamp;
+    END;
+    CREATE TRIGGER rule_totals AFTER UPDATE OF messages, rule ON streams WHEN new.rule > 0 OR old.rule > 0 BEGIN
+        UPDATE counters SET value = value - old.bytes WHERE name = 'bytes-' || old.rule;
+        INSERT INTO counters SELECT 'bytes-' || new.rule, new.bytes WHERE new.rule > 0
+            ON CONFLICT DO UPDATE SET value = value + excluded.value;
+        INSERT INTO topic_counts VALUES (new.topic, new.rule, (new.rule > 0) * new.messages - (old.rule > 0) * old.messages)
+            ON CONFLICT DO UPDATE SET rule = excluded.rule, messages = messages + excluded.messages;
+        DELETE FROM topic_counts WHERE topic = new.topic AND messages = 0;
+    END;
+    """;
+
     /** The script at index i turns version i into version i + 1. */
-    private static final List<String> MIGRATIONS = List.of(CREATE, ADD_CHECKSUMS, ADD_ORDER);
+    private static final List<String> MIGRATIONS = List.of(CREATE, ADD_CHECKSUMS, ADD_ORDER + ADD_RETENTION);
 
     private StoreSchema() {}
 

@@ -2,6 +2,7 @@ package dev.banyan.overlay.topicstore;
 
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 
 /** Asks one store after the other for the next messages of a stream. */
@@ -33,6 +34,7 @@ final class StoreSearch {
     private final Iterator<KnownStore> stores;
     private List<Chunk> earliest = List.of();
     private long missingTo;
+    private Removed removed = Removed.NONE;
     private Outlook outlook = Outlook.GONE;
 
     StoreSearch(StoreContext context, StoreMessage.Read request, Consumer<Finding> done) {
@@ -52,7 +54,10 @@ final class StoreSearch {
             }
             missed(store);
         }
-        context.host.loop().execute(() -> done.accept(new Finding(earliest, 0, missingTo, outlook)));
+        Finding finding = removed.upTo() >= request.from()
+                ? new Finding(earliest, 0, Math.min(missingTo, removed.upTo()), Outlook.GONE)
+                : new Finding(earliest, 0, missingTo, outlook);
+        context.host.loop().execute(() -> done.accept(finding));
     }
 
     private void missed(KnownStore store) {
@@ -72,6 +77,12 @@ final class StoreSearch {
                 done.accept(new Finding(content.chunks(), content.tooEarly(), 0, Outlook.GONE));
                 return;
             }
+            Removed reported = Objects.requireNonNullElse(content.removed(), Removed.NONE);
+            if (reported.purged() >= request.from()) {
+                done.accept(new Finding(content.chunks(), 0, reported.purged(), Outlook.GONE));
+                return;
+            }
+            removed = reported.upTo() > removed.upTo() ? reported : removed;
             if (first - 1 <= missingTo) {
                 earliest = content.chunks();
                 missingTo = first - 1;

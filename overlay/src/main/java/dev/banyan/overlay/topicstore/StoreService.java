@@ -2,6 +2,7 @@ package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.MemberValue;
 import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.StateTable;
 import dev.banyan.overlay.TopicCodec;
 import dev.banyan.overlay.listener.ListenerThreads;
@@ -45,6 +46,7 @@ final class StoreService {
     private final StoreContext context;
     private final DurableSurvey survey;
     private final @Nullable ClockHandshake handshake;
+    private final @Nullable PurgeSync purgeSync;
     private final List<StoreRecorder> recorders = new ArrayList<>();
     private final Map<KnownStore, StoreRepair> repairs = new HashMap<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -87,7 +89,7 @@ final class StoreService {
                         store == null ? 0 : store.id(),
                         address,
                         settings.patterns(),
-                        settings.maxAge().toMillis(),
+                        settings.longestAge().toMillis(),
                         0,
                         KnownStore.PROTOCOL))
                 : Optional.empty();
@@ -95,6 +97,7 @@ final class StoreService {
         this.context = new StoreContext(host, catalog, calls, wiring.awaitsContact(), this::startTicks);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
+        this.purgeSync = store == null ? null : new PurgeSync(context, store);
         this.blank = catalog.all().isEmpty();
         this.joinedNanos = joinedNanos;
         catalog.online(self.stream().toList());
@@ -184,6 +187,7 @@ final class StoreService {
                                     .map(MemberValue::value),
                             self.stream())
                     .toList());
+            Optional.ofNullable(purgeSync).ifPresent(PurgeSync::tick);
             context.storesChanged();
             Optional.ofNullable(handshake).ifPresent(ClockHandshake::tick);
         }
@@ -220,6 +224,7 @@ final class StoreService {
 
     private void maintain(TopicStore own) {
         own.tick();
+        Optional.ofNullable(purgeSync).ifPresent(PurgeSync::tick);
         recorders.forEach(StoreRecorder::tick);
         Optional.ofNullable(handshake).ifPresent(ClockHandshake::tick);
         List<KnownStore> peers = catalog.sharingTopicsWith(host.settings().patterns()).stream()
@@ -228,6 +233,41 @@ final class StoreService {
         repairs.keySet().retainAll(peers);
         peers.forEach(peer -> repairs.computeIfAbsent(peer, any -> new StoreRepair(host, own, calls, peer))
                 .tick());
+        own.copiedMarks(peerProgress());
+    }
+
+    private PeerProgress peerProgress() {
+        // A node that has never met its group may not know its peers yet.
+        long online = Long.MAX_VALUE;
+        long all = context.hasDiscovered(joinedNanos) ? Long.MAX_VALUE : 0;
+        for (KnownStore peer : catalog.sharingTopicsWith(host.settings().patterns())) {
+            if (peer.keepsOrder() && !peer.node().equals(host.node())) {
+                StoreRepair repair = repairs.get(peer);
+                long copied = repair == null ? 0 : repair.marksCopiedUpTo();
+                all = Math.min(all, copied);
+                online = context.isResponsive(peer) ? Math.min(online, copied) : online;
+            }
+        }
+        return new PeerProgress(online, all);
+    }
+
+    CompletionStage<PurgeResult> purge(String key) {
+        CompletableFuture<PurgeResult> result = new CompletableFuture<>();
+        host.loop().execute(() -> {
+            PurgeCoordinator request = new PurgeCoordinator(context, key, result);
+            context.add(request);
+            request.tick();
+        });
+        return result;
+    }
+
+    CompletionStage<List<PurgeResult>> purges() {
+        CompletableFuture<List<PurgeResult>> results = new CompletableFuture<>();
+        host.loop().execute(() -> {
+            PurgeHistory.collect(context, results);
+            startTicks();
+        });
+        return results;
     }
 
     Optional<StoredSubscription> subscribe(ReplayRequest request) {

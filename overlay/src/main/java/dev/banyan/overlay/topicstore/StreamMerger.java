@@ -333,8 +333,15 @@ final class StreamMerger implements StoreListing.Owner, LogReader.Owner {
             return null;
         }
         MergedStream stream = stream(bookmark, isNew);
+        Removed removed = summary.removed();
+        if (removed != null) {
+            // A subscription that follows a topic live gets every message, however few the stores keep.
+            stream.remove(firstPass && !start.isLatest() ? removed : new Removed(removed.purged(), 0));
+        }
         if (isNew && isEarliest()) {
             stream.optionalUpTo = summary.last();
+        } else if (removed != null && isEarliest() && stream.sent == 0) {
+            stream.optionalUpTo = Math.max(stream.optionalUpTo, removed.upTo());
         }
         return stream;
     }

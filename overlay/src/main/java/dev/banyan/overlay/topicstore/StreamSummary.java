@@ -1,6 +1,7 @@
 package dev.banyan.overlay.topicstore;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a store knows of one stream.
@@ -11,6 +12,7 @@ import java.util.List;
  * @param micros the latest publication time; {@link #UNKNOWN_TIME} if the store has seen no message
  * @param stamp of the last message, see {@link StoreLog}; 0 from a store that keeps no order
  * @param content all stored messages, if they are few and were requested
+ * @param removed null for nothing
  */
 record StreamSummary(
         StreamKey stream,
@@ -20,16 +22,21 @@ record StreamSummary(
         boolean closed,
         long micros,
         long stamp,
-        List<Chunk> content) {
+        List<Chunk> content,
+        @Nullable Removed removed) {
     static final long UNKNOWN_TIME = Long.MIN_VALUE;
 
     StreamSummary reaching(long number) {
         return number <= last
                 ? this
-                : new StreamSummary(stream, revision, synced, number, closed, micros, stamp, content);
+                : new StreamSummary(stream, revision, synced, number, closed, micros, stamp, content, removed);
     }
 
     StreamSummary with(long lastStamp, List<Chunk> chunks) {
-        return new StreamSummary(stream, revision, synced, last, closed, micros, lastStamp, chunks);
+        return new StreamSummary(stream, revision, synced, last, closed, micros, lastStamp, chunks, removed);
+    }
+
+    StreamSummary without(Removed messages) {
+        return new StreamSummary(stream, revision, synced, last, closed, micros, stamp, content, messages.ifAny());
     }
 }

@@ -5,6 +5,7 @@ import dev.banyan.overlay.listener.SerialExecutor;
 import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,6 +50,12 @@ final class TopicStore {
     private volatile String failure = "";
     private volatile boolean closed;
 
+    private volatile PeerProgress peers = PeerProgress.NONE;
+
+    /** At most {@link #REQUESTS_MAX}. */
+    private final Queue<Runnable> heldReads = new ArrayDeque<>();
+
+    private boolean holdsReads;
     private int requestCount;
     private boolean maintaining;
     private long maintainedNanos;
@@ -193,7 +200,28 @@ final class TopicStore {
         }
     }
 
+    void copiedMarks(PeerProgress progress) {
+        peers = progress;
+    }
+
+    /** Delays the requests for messages, because the store may have missed a purge. */
+    void holdReads(boolean hold) {
+        holdsReads = hold;
+        while (!hold && !heldReads.isEmpty()) {
+            heldReads.remove().run();
+        }
+    }
+
+    private StoreMessage purge(MessageDatabase stored, StoreMessage.ApplyPurges request) throws SQLException {
+        stored.purges().apply(request.purges());
+        return new StoreMessage.Purged(stored.expiry().isScrubbed() ? peers.online() : 0);
+    }
+
     void serve(StoreMessage request, Consumer<StoreMessage> caller) {
+        if (holdsReads && request.readsMessages() && heldReads.size() < REQUESTS_MAX) {
+            heldReads.add(() -> serve(request, caller));
+            return;
+        }
         Consumer<StoreMessage> response = message -> {
             requestCount--;
             caller.accept(message);
@@ -213,6 +241,10 @@ final class TopicStore {
             access(stored -> stored.findStamps(find), response, failed);
         } else if (request instanceof StoreMessage.FindNumbers find) {
             access(stored -> stored.findNumbers(find), response, failed);
+        } else if (request instanceof StoreMessage.ListPurges list) {
+            access(stored -> stored.purges().list(list), response, failed);
+        } else if (request instanceof StoreMessage.ApplyPurges apply) {
+            access(stored -> purge(stored, apply), response, failed);
         } else if (request instanceof StoreMessage.RaiseClock raise) {
             clock().observe(raise.micros());
             host.loop().execute(() -> response.accept(new StoreMessage.Clock(clock().next())));
@@ -264,7 +296,8 @@ final class TopicStore {
                             tryWrite(List.of());
                         }
                         waiters.removeIf(this::answer);
-                        boolean more = stored.expiry().expire(host.millis(), StoreExpiry.TOMBSTONES_MAX);
+                        boolean more = stored.expiry()
+                                .expire(host.millis(), peers.orderedUpTo(clock().next()), StoreExpiry.TOMBSTONES_MAX);
                         heartbeat();
                         return more;
                     },

@@ -167,7 +167,7 @@ final class TurnQueue {
                 stall(turn);
             } else if (output.sentBytes >= grantedBytes) {
                 return;
-            } else if (!sendHeld(turn)) {
+            } else if ((stream.bookmark.early || !stream.skipPurged()) && !sendHeld(turn)) {
                 fill(turn);
             }
         }
@@ -270,7 +270,7 @@ final class TurnQueue {
         MergedStream stream = turn.stream;
         stream.skipTo(finding.tooEarly());
         finding.chunks().forEach(chunk -> stream.send(chunk, turn.upTo));
-        if (stream.sent > sentBefore || stream.holeEnd() <= stream.sent) {
+        if (stream.sent > sentBefore || stream.skipPurged() || stream.holeEnd() <= stream.sent) {
             return;
         }
         if (finding.outlook() == StoreSearch.Outlook.FAILING && !turn.retry) {

@@ -12,6 +12,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.SubscribeOptions;
 import dev.banyan.overlay.Subscription;
@@ -21,6 +22,7 @@ import dev.banyan.overlay.live.core.TopicFilter;
 import dev.banyan.overlay.member.GroupMember;
 import dev.banyan.overlay.status.DurableReport;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -71,6 +73,7 @@ class DurableTopicNodesTest {
                         .with("banyan.role", "edge")
                         .with("banyan.edge-seeds", List.of(nodes.node("a").dataAddress()))
                         .with("banyan.state-directory", directory.resolve(state).toString())
+                        .with("banyan.topic.durable-retention", List.of("orders.pair max-messages=2"))
                         .with("banyan.topic.durable", List.of(durable)));
         party.add(name);
     }
@@ -127,6 +130,58 @@ class DurableTopicNodesTest {
         } else if (delivery.marksEndOfReplay()) {
             heard.add(REPLAYED);
         }
+    }
+
+    @Test
+    void aPurgeReachesAnOfflineStoreAndTheMemoryOfNodes() throws IOException {
+        ListenOptions named = ListenOptions.latest().withDurableName("purged");
+        assertThat(replay("a", "orders.purge", named)).isEmpty();
+        store("orders.purge", "secret 1", "secret 2");
+        nodes.node("c").close();
+        try (BlockingPublisher<String> open =
+                topic("a", "orders.purge").blockingPublisher(PublisherOptions.defaults(), AckRequirement.stored(1))) {
+            open.publishAndWait("secret 3");
+            PurgeResult result = Await.result(topic("a", "orders.purge").purge(), SOON);
+            assertThat(result.purged()).containsExactly("b");
+            assertThat(result.pending()).containsExactly(Map.entry("c", "it is offline"));
+            open.publishAndWait("later");
+            assertThat(holdsSecret("c")).isTrue();
+
+            startEdge("c", "c", "orders.>");
+            GroupMember member = (GroupMember) party.at("a");
+            await("the purge on c")
+                    .until(() -> Await.result(member.durableTopics().purges(), SOON)
+                            .get(0)
+                            .pending()
+                            .isEmpty());
+            assertThat(holdsSecret("c")).isFalse();
+            assertThat(replay("c", "orders.purge", ListenOptions.of(SubscribeOptions.earliest())))
+                    .containsExactly("later");
+            assertThat(replay("a", "orders.purge", named))
+                    .hasSize(3)
+                    .endsWith("later")
+                    .noneMatch(heard -> heard.contains("secret"));
+        }
+    }
+
+    private static boolean holdsSecret(String state) throws IOException {
+        StringBuilder text = new StringBuilder();
+        for (String name : List.of("messages.db", "messages.db-wal")) {
+            Path file = directory.resolve(state).resolve("topics/g").resolve(name);
+            if (Files.exists(file)) {
+                text.append(new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1));
+            }
+        }
+        return text.indexOf("secret") >= 0;
+    }
+
+    @Test
+    void aReplayHasOnlyTheLastMessagesAlthoughNodesRememberMore() {
+        store("orders.pair", "1", "2", "3");
+        store("orders.pair", "4");
+
+        assertThat(replay("a", "orders.pair", ListenOptions.of(SubscribeOptions.earliest())))
+                .containsExactly("3", "4");
     }
 
     @Test

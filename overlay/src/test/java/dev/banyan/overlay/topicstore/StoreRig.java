@@ -28,6 +28,7 @@ final class StoreRig implements AutoCloseable {
     static final int MAX_BYTES = 1 << 20;
 
     final StoreContext context;
+    final Map<String, Path> files = new TreeMap<>();
     final Map<String, Sqlite> connections = new TreeMap<>();
     final Map<String, MessageDatabase> databases = new TreeMap<>();
     private final Map<String, TopicStore> stores = new TreeMap<>();
@@ -36,12 +37,20 @@ final class StoreRig implements AutoCloseable {
     private long millis = 1_000_000;
     private long wallOffsetMillis;
 
-    StoreRig(Path directory) throws Exception {
+    StoreRig(Path directory, String... rules) throws Exception {
         this.directory = directory;
         StoreHost host = new StoreHost(
                 "self",
                 Optional.of(directory),
-                new DurableSettings(List.of("orders.>"), MAX_AGE, MAX_BYTES, STORE_WAIT, OUTAGE_MAX),
+                new DurableSettings(
+                        List.of("orders.>"),
+                        MAX_AGE,
+                        MAX_BYTES,
+                        STORE_WAIT,
+                        OUTAGE_MAX,
+                        Stream.of(rules)
+                                .map(rule -> RetentionRule.parse(rule, MAX_AGE, 1))
+                                .toList()),
                 null,
                 tasks::add,
                 tasks::add,
@@ -65,7 +74,8 @@ final class StoreRig implements AutoCloseable {
         if (connections.containsKey(node)) {
             connections.get(node).close();
         }
-        Sqlite sql = new Sqlite(Files.createTempFile(directory, "with ?#% " + node, ".db"));
+        files.put(node, Files.createTempFile(directory, "with ?#% " + node, ".db"));
+        Sqlite sql = new Sqlite(files.get(node));
         sql.script("PRAGMA synchronous = OFF");
         connections.put(node, sql);
         databases.put(node, open(sql));

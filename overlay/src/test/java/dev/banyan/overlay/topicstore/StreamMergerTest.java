@@ -329,7 +329,7 @@ class StreamMergerTest {
     @Test
     void aForgottenStreamIsOneInterruption() throws Exception {
         expireTwoStreams();
-        rig.databases.get("a").expiry().expire(0, 0);
+        rig.databases.get("a").expiry().expire(0, 0, 0);
         subscribe(ALL);
         pass(A_PASS);
 

@@ -5,6 +5,7 @@ import dev.banyan.overlay.Delivery;
 import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.TopicDelivery;
@@ -56,6 +57,16 @@ public interface TopicBackend {
 
     /** Returns the stores and the durable subscribers of the group. */
     CompletionStage<DurableReport> durableTopics();
+
+    /**
+     * Purges a topic, or the topics that match a pattern.
+     *
+     * @throws dev.banyan.overlay.OverlayException if the name or pattern is invalid
+     */
+    CompletionStage<PurgeResult> purge(String topic, boolean pattern);
+
+    /** Returns the latest purges, newest first. */
+    CompletionStage<List<PurgeResult>> purges();
 
     /** Deletes a durable name of this node, and returns whether it existed. */
     CompletionStage<Boolean> deleteDurableName(String name);

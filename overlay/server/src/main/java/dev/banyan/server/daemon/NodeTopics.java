@@ -6,6 +6,7 @@ import dev.banyan.overlay.ListenOptions;
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.Subscription;
 import dev.banyan.overlay.Topic;
@@ -94,6 +95,18 @@ final class NodeTopics implements TopicBackend {
     @Override
     public CompletionStage<DurableReport> durableTopics() {
         return group.durableTopics().report(group.memberNames());
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge(String topic, boolean pattern) {
+        return pattern
+                ? group.topics(topic, TopicCodec.bytes()).purge()
+                : group.topic(topic, TopicCodec.bytes()).purge();
+    }
+
+    @Override
+    public CompletionStage<List<PurgeResult>> purges() {
+        return group.durableTopics().purges();
     }
 
     @Override

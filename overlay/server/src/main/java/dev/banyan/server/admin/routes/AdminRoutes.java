@@ -238,6 +238,9 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                         segment("v1").slash("storage"),
                         () -> get(() -> parameters(StorageRoutes.PARAMETERS, storage::usage))),
                 path(segment("v1").slash("durable"), () -> get(() -> withoutParameters(durable::report))),
+                path(
+                        segment("v1").slash("durable").slash("purges"),
+                        () -> get(() -> withoutParameters(durable::purges))),
                 path(segment("v1").slash("members"), () -> get(() -> withoutParameters(state::members))),
                 path(
                         segment("v1").slash("members").slash(segment()).slash("why"),
@@ -399,6 +402,9 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                 path(
                         segment("v1").slash("durable").slash(segment()).slash("delete"),
                         name -> post(() -> withoutParameters(() -> body(bytes -> durable.delete(name, bytes))))),
+                path(
+                        segment("v1").slash("durable").slash("purges"),
+                        () -> post(() -> withoutParameters(() -> body(durable::purge)))),
                 path(
                         segment("v1").slash("storage").slash("prune"),
                         () -> post(() -> withoutParameters(() -> body(storage::prune)))),

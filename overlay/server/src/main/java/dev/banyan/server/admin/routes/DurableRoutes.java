@@ -1,7 +1,9 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.json.PurgeReport;
 import dev.banyan.server.admin.request.BadRequestException;
+import dev.banyan.server.admin.request.PurgeRequest;
 import dev.banyan.server.admin.request.RequestReader;
 import java.util.Map;
 import org.apache.pekko.http.javadsl.model.StatusCodes;
@@ -19,6 +21,28 @@ final class DurableRoutes extends AllDirectives {
     Route report() {
         return completeWithFuture(backend.durableTopics()
                 .thenApply(report -> Responses.json(StatusCodes.OK, report))
+                .exceptionally(ErrorResponses::ofFailure));
+    }
+
+    /** Responds with 202 while a store is pending. */
+    Route purge(byte[] body) {
+        PurgeRequest request = RequestReader.read(body, PurgeRequest.class);
+        if (!request.pattern() && request.topic().matches("(.*\\.)?[*>](\\..*)?")) {
+            throw new BadRequestException(BadRequestException.quoted(request.topic())
+                    + " has a wildcard; add --pattern, or the field \"pattern\": true");
+        }
+        return completeWithFuture(backend.purge(request.topic(), request.pattern())
+                .thenApply(PurgeReport::of)
+                .thenApply(report -> Responses.json(report.complete() ? StatusCodes.OK : StatusCodes.ACCEPTED, report))
+                .exceptionally(ErrorResponses::ofFailure));
+    }
+
+    Route purges() {
+        return completeWithFuture(backend.purges()
+                .thenApply(results -> Responses.json(
+                        StatusCodes.OK,
+                        new PurgeReport.History(
+                                results.stream().map(PurgeReport::of).toList())))
                 .exceptionally(ErrorResponses::ofFailure));
     }
 

@@ -7,6 +7,7 @@ import dev.banyan.server.admin.json.EdgeResetReport;
 import dev.banyan.server.admin.json.JournalEntry;
 import dev.banyan.server.admin.json.LimitsReport;
 import dev.banyan.server.admin.json.MemberLine;
+import dev.banyan.server.admin.json.PurgeReport;
 import dev.banyan.server.admin.json.ReloadReport;
 import dev.banyan.server.admin.json.RevocationLine;
 import dev.banyan.server.admin.json.RevocationReport;
@@ -16,6 +17,7 @@ import dev.banyan.server.admin.json.WhyReport;
 import dev.banyan.server.admin.request.ConsoleCodeRequest;
 import dev.banyan.server.admin.request.EmptyRequest;
 import dev.banyan.server.admin.request.LimitsRequest;
+import dev.banyan.server.admin.request.PurgeRequest;
 import dev.banyan.server.admin.request.RevokeRequest;
 import dev.banyan.server.cli.CommandFailedException;
 import java.io.IOException;
@@ -137,6 +139,14 @@ public final class AdminClient {
 
     public DurableReport durableTopics() {
         return connection.get("/v1/durable", DurableReport.class);
+    }
+
+    public PurgeReport purge(PurgeRequest request) {
+        return connection.post("/v1/durable/purges", request, PurgeReport.class);
+    }
+
+    public List<PurgeReport> purges() {
+        return connection.get("/v1/durable/purges", PurgeReport.History.class).purges();
     }
 
     public void deleteDurableName(String name) {

@@ -2,7 +2,9 @@ package dev.banyan.server.cli.inspect;
 
 import dev.banyan.overlay.status.DurableReport;
 import dev.banyan.server.admin.json.TopicReport;
+import dev.banyan.server.cli.CommandFailedException;
 import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.client.AdminClient;
 import dev.banyan.server.cli.options.NodeOptions;
 import dev.banyan.server.cli.text.Format;
@@ -23,7 +25,8 @@ import picocli.CommandLine.Option;
             "List topics, stored copies and durable subscribers.",
             "Shows the topics in use that this node knows, the nodes that store topics (banyan.topic.durable), and what each of them has. The lag of a durable subscriber is the number of messages that it has not processed; + marks a lag that may be higher."
         },
-        footer = {"banyan topics", "banyan topics --delete billing"})
+        footer = {"banyan topics", "banyan topics --delete billing"},
+        subcommands = {TopicPurgeCommand.class, TopicPurgesCommand.class})
 public final class TopicsCommand implements Runnable {
     private final Console console;
 
@@ -43,6 +46,18 @@ public final class TopicsCommand implements Runnable {
 
     TopicsCommand(Console console) {
         this.console = console;
+    }
+
+    /** Returns a client for the node that this command or its subcommand selects. */
+    AdminClient clientForSubcommand() {
+        if (delete != null) {
+            throw new CommandFailedException("--delete cannot be combined with a subcommand", ExitCode.USAGE);
+        }
+        return node.client();
+    }
+
+    boolean printsJson() {
+        return json;
     }
 
     @Override

@@ -15,6 +15,7 @@ import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.Publisher;
 import dev.banyan.overlay.PublisherId;
 import dev.banyan.overlay.PublisherOptions;
+import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.Questions;
 import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.ReleaseVersion;
@@ -431,6 +432,17 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     @Override
     public CompletionStage<DurableReport> durableTopics() {
         return CompletableFuture.completedFuture(new DurableReport(List.of(), List.of(), List.of(), List.of()));
+    }
+
+    @Override
+    public CompletionStage<PurgeResult> purge(String topic, boolean pattern) {
+        return CompletableFuture.completedFuture(
+                new PurgeResult(topic, "a", Instant.EPOCH, List.of("a"), Map.of("b", "it is offline")));
+    }
+
+    @Override
+    public CompletionStage<List<PurgeResult>> purges() {
+        return purge("orders.>", true).thenApply(List::of);
     }
 
     @Override

@@ -1,0 +1,61 @@
+package dev.banyan.server.cli.inspect;
+
+import dev.banyan.server.admin.json.PurgeReport;
+import dev.banyan.server.admin.request.PurgeRequest;
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import dev.banyan.server.cli.text.Format;
+import java.util.stream.Collectors;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.ParentCommand;
+
+/** {@code banyan topics purge}: deletes stored messages on all stores. */
+@Command(
+        name = "purge",
+        description = {
+            "Delete a topic's stored messages on all stores.",
+            "Later messages are not affected, and durable names get a gap. The command fails if a store is pending, for example because it is offline. That store completes the purge when it can; 'banyan topics purges' shows its progress."
+        },
+        footer = {"banyan topics purge orders.eu", "banyan topics purge 'orders.>' --pattern"})
+final class TopicPurgeCommand implements Runnable {
+    private final Console console;
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic, or with --pattern a pattern of topics.")
+    private String topic = "";
+
+    @Option(names = "--pattern", description = "Purge all topics that match TOPIC.")
+    private boolean pattern;
+
+    @Option(names = "--json", description = "Print the result as a JSON object.")
+    private boolean json;
+
+    @ParentCommand
+    @SuppressWarnings("NullAway.Init") // picocli sets it before any method runs
+    private TopicsCommand parent;
+
+    TopicPurgeCommand(Console console) {
+        this.console = console;
+    }
+
+    @Override
+    public void run() {
+        PurgeReport report = parent.clientForSubcommand().purge(new PurgeRequest(topic, pattern));
+        if (json || parent.printsJson()) {
+            console.printJson(report);
+        } else if (!report.purged().isEmpty()) {
+            console.print("purged " + topic + " on " + Format.names(report.purged()));
+        }
+        if (!report.complete()) {
+            throw new CommandFailedException("the purge is recorded, but pending on " + pending(report)
+                    + "; follow it with 'banyan topics purges'");
+        }
+    }
+
+    static String pending(PurgeReport report) {
+        return report.pending().entrySet().stream()
+                .map(store -> store.getKey() + " (" + store.getValue() + ")")
+                .collect(Collectors.joining(", "));
+    }
+}

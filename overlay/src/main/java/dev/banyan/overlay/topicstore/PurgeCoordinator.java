@@ -1,0 +1,175 @@
+package dev.banyan.overlay.topicstore;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.overlay.PurgeResult;
+import dev.banyan.overlay.live.core.TopicFilter;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** Purges some topics on all stores, and waits for a while until those that are online have finished. */
+final class PurgeCoordinator implements StoreContext.Activity {
+    /** Below the timeout of a request to the admin API. */
+    private static final Duration WAIT = Duration.ofSeconds(8);
+
+    private static final Duration CLOCK_WAIT = Duration.ofSeconds(3);
+
+    private final StoreContext context;
+    private final String key;
+    private final CompletableFuture<PurgeResult> result;
+    private final long startedNanos;
+
+    /** The addresses of the stores that have a request outstanding, or have reported their clock. */
+    private final Set<String> asked = new HashSet<>();
+
+    private final Map<String, StoreMessage> clocks = new HashMap<>();
+    private final Map<String, StoreMessage> progress = new HashMap<>();
+    private @Nullable Purge purge;
+
+    PurgeCoordinator(StoreContext context, String key, CompletableFuture<PurgeResult> result) {
+        this.context = context;
+        this.key = key;
+        this.result = result;
+        this.startedNanos = context.host.nanos();
+    }
+
+    /** The stores that can record a purge now, whatever their topics. */
+    static List<KnownStore> reachable(StoreContext context) {
+        return context.catalog.all().stream()
+                .filter(store -> store.online()
+                        && store.keepsOrder()
+                        && !store.patterns().isEmpty())
+                .toList();
+    }
+
+    /** @param responses to {@link StoreMessage.ApplyPurges}, by node */
+    static PurgeResult resultOf(StoreContext context, Purge purge, Map<String, StoreMessage> responses) {
+        List<String> purged = new ArrayList<>();
+        Map<String, String> pending = new TreeMap<>();
+        for (KnownStore store : context.catalog.of(purge.key())) {
+            StoreMessage response = responses.get(store.node());
+            if (response instanceof StoreMessage.Purged done && done.completeUpTo() >= purge.stamp()) {
+                purged.add(store.node());
+            } else {
+                pending.put(store.node(), obstacle(store, response));
+            }
+        }
+        purged.sort(Comparator.naturalOrder());
+        return new PurgeResult(
+                TopicFilter.display(purge.key()),
+                purge.author(),
+                Instant.ofEpochMilli(purge.millis()),
+                purged,
+                pending);
+    }
+
+    private static String obstacle(KnownStore store, @Nullable StoreMessage response) {
+        if (!store.keepsOrder()) {
+            return "it runs release 0.2.0, which cannot purge; upgrade it";
+        }
+        if (!store.online()) {
+            return "it is offline";
+        }
+        if (response instanceof StoreMessage.Failed failed) {
+            return failed.cause();
+        }
+        return response == null ? "it does not respond" : "it has not finished";
+    }
+
+    @Override
+    public void tick() {
+        if (result.isDone()) {
+            return;
+        }
+        if (purge == null) {
+            readClocks();
+        }
+        if (purge != null) {
+            apply(purge);
+        }
+    }
+
+    /** Every message that a store has confirmed has a stamp below that store's clock. */
+    private void readClocks() {
+        for (KnownStore store : reachable(context)) {
+            if (asked.add(store.address())) {
+                context.client.ask(store, new StoreMessage.RaiseClock(0), response -> {
+                    clocks.put(store.node(), response);
+                    tick();
+                });
+            }
+        }
+        List<KnownStore> stores = context.catalog.of(key);
+        // A node that has just joined may take an online store for offline, or not know it.
+        boolean late = context.host.hasElapsed(CLOCK_WAIT, startedNanos);
+        if (!late && (!context.hasDiscovered(startedNanos - CLOCK_WAIT.toNanos()) || clocks.size() < asked.size())) {
+            return;
+        }
+        OptionalLong stamp = clocks.values().stream()
+                .filter(StoreMessage.Clock.class::isInstance)
+                .mapToLong(clock -> ((StoreMessage.Clock) clock).micros())
+                .max();
+        if (stores.isEmpty()) {
+            fail("no node stores it (banyan.topic.durable); 'banyan topics' lists the stored topics");
+        } else if (stamp.isEmpty()) {
+            fail("no store can record the purge, so nothing was deleted (" + describe(stores, clocks) + ")");
+        } else {
+            purge = new Purge(key, stamp.getAsLong(), context.host.node(), context.host.millis());
+            asked.clear();
+        }
+    }
+
+    private static String describe(List<KnownStore> stores, Map<String, StoreMessage> responses) {
+        return stores.stream()
+                .map(store -> store.node() + ": " + obstacle(store, responses.get(store.node())))
+                .collect(Collectors.joining("; "));
+    }
+
+    private void apply(Purge order) {
+        List<KnownStore> stores = reachable(context);
+        PurgeResult now = resultOf(context, order, progress);
+        boolean recorded = progress.values().stream().anyMatch(StoreMessage.Purged.class::isInstance);
+        boolean finished = stores.stream().noneMatch(store -> now.pending().containsKey(store.node()));
+        boolean late = context.host.hasElapsed(WAIT, startedNanos);
+        if (recorded && (finished || late)) {
+            context.remove(this);
+            result.complete(now);
+        } else if (late) {
+            fail("no store has confirmed the purge, which may still take effect ("
+                    + describe(context.catalog.of(key), progress) + "); repeat it");
+        } else {
+            stores.stream().filter(store -> asked.add(store.address())).forEach(store -> ask(store, order));
+        }
+    }
+
+    private void ask(KnownStore store, Purge order) {
+        context.client.ask(store, new StoreMessage.ApplyPurges(List.of(order)), response -> {
+            asked.remove(store.address());
+            progress.put(store.node(), response);
+        });
+    }
+
+    private void fail(String cause) {
+        context.remove(this);
+        result.completeExceptionally(new OverlayException("cannot purge " + TopicFilter.display(key) + ": " + cause));
+    }
+
+    @Override
+    public void storesChanged() {}
+
+    @Override
+    public void stop() {
+        fail("this node has left the group");
+    }
+}

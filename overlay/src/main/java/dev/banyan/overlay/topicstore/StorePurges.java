@@ -1,0 +1,129 @@
+package dev.banyan.overlay.topicstore;
+
+import dev.banyan.overlay.live.core.TopicFilter;
+import java.nio.charset.StandardCharsets;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The purges that a store knows. Applying one only hides messages; {@link StoreExpiry} deletes them. Blocks; one thread at a time. */
+final class StorePurges {
+    private static final Logger LOG = LoggerFactory.getLogger(StorePurges.class);
+
+    /** Beyond this, the purge that the store learned first is forgotten. */
+    private static final int PURGES_MAX = 10_000;
+
+    private static final int PAGE_PURGES_MAX = 256;
+
+    private final Sqlite sql;
+    private final StoreLog log;
+    private final StoreClock clock;
+    private final StoreCounters counters;
+
+    StorePurges(Sqlite sql, StoreLog log, StoreClock clock) {
+        this.sql = sql;
+        this.log = log;
+        this.clock = clock;
+        this.counters = new StoreCounters(sql);
+    }
+
+    /** The key of a pattern starts with a null character, which SQLite does not support in text. */
+    private static byte[] encode(String key) {
+        return key.getBytes(StandardCharsets.UTF_8);
+    }
+
+    private static Purge read(ResultSet row) throws SQLException {
+        return new Purge(
+                new String(row.getBytes("key"), StandardCharsets.UTF_8),
+                row.getLong("stamp"),
+                row.getString("author"),
+                row.getLong("millis"));
+    }
+
+    private long stampOf(String key) throws SQLException {
+        return sql.number("SELECT stamp FROM purges WHERE key = ?", (Object) encode(key));
+    }
+
+    /** Applies the purges that are new, each in one transaction. */
+    void apply(List<Purge> purges) throws SQLException {
+        for (Purge purge : purges) {
+            if (purge.isValid() && purge.stamp() > stampOf(purge.key())) {
+                clock.observe(purge.stamp());
+                sql.transaction(() -> add(purge));
+                LOG.info(
+                        "purging the stored messages of {}, as requested on node {}",
+                        TopicFilter.display(purge.key()),
+                        purge.author());
+            }
+        }
+    }
+
+    private void add(Purge purge) throws SQLException {
+        TopicFilter pattern = TopicFilter.ofKey(purge.key());
+        sql.update(
+                "REPLACE INTO purges VALUES (NULL, ?, ?, ?, ?, ?)",
+                encode(purge.key()),
+                pattern != null,
+                purge.stamp(),
+                purge.author(),
+                purge.millis());
+        sql.update(
+                "DELETE FROM purges WHERE sequence <= (SELECT sequence FROM purges ORDER BY 1 DESC LIMIT 1 OFFSET ?)",
+                PURGES_MAX);
+        // After a restart, new messages must still get higher stamps.
+        counters.raise("revision", clock.next());
+        counters.add(StoreScrubber.UNSCRUBBED, 1);
+        List<String> topics = pattern == null
+                ? List.of(purge.key())
+                : sql.query("SELECT name FROM topics", row -> row.getString(1)).stream()
+                        .filter(pattern::matches)
+                        .toList();
+        for (String topic : topics) {
+            for (long stream : sql.query("SELECT id FROM streams WHERE topic = ?", row -> row.getLong(1), topic)) {
+                cut(stream, log.lastAt(stream, purge.stamp()));
+            }
+        }
+    }
+
+    /** Extends the purges to a mark from another store, which may show that messages are older than this store took them for. In the caller's transaction. */
+    void marked(long stream, String topic, long last, long stamp) throws SQLException {
+        boolean covered = stamp <= stampOf(topic)
+                || sql.query("SELECT * FROM purges WHERE pattern = 1 AND stamp >= ?", StorePurges::read, stamp).stream()
+                        .anyMatch(purge -> TopicFilter.selects(purge.key(), topic));
+        if (covered) {
+            cut(stream, last);
+        }
+    }
+
+    /** The new revision tells subscriptions, which could otherwise still get the messages from the memory of other nodes. */
+    private void cut(long stream, long last) throws SQLException {
+        if (last > sql.number("SELECT purged FROM streams WHERE id = ?", stream)) {
+            long revision = clock.next();
+            counters.raise("revision", revision);
+            counters.add(StoreScrubber.UNSCRUBBED, 1);
+            sql.update(
+                    "UPDATE streams SET purged = ?1, last = max(coalesce(last, 0), ?1), revision = ?2 WHERE id = ?3",
+                    last,
+                    revision,
+                    stream);
+        }
+    }
+
+    StoreMessage.Purges list(StoreMessage.ListPurges request) throws SQLException {
+        clock.observe(request.clock());
+        List<Map.Entry<Long, Purge>> rows = sql.query(
+                "SELECT * FROM purges WHERE sequence > ? ORDER BY sequence " + (request.newestFirst() ? "DESC" : "ASC")
+                        + " LIMIT ?",
+                row -> Map.entry(row.getLong("sequence"), read(row)),
+                request.afterSequence(),
+                PAGE_PURGES_MAX);
+        return new StoreMessage.Purges(
+                rows.stream().map(Map.Entry::getValue).toList(),
+                rows.stream().mapToLong(Map.Entry::getKey).max().orElse(request.afterSequence()),
+                rows.size() == PAGE_PURGES_MAX,
+                clock.next());
+    }
+}
