@@ -1,5 +1,6 @@
 package dev.banyan.overlay.group;
 
+import dev.banyan.overlay.route.PacketListener;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.state.core.StateMessage;
 
@@ -23,4 +24,7 @@ public interface GroupFeatures {
 
     /** Receives changes of replicated state, queries and responses. */
     StateActions state();
+
+    /** Receives the packets for this member. */
+    PacketListener packets();
 }

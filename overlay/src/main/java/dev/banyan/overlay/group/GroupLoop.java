@@ -15,6 +15,8 @@ import dev.banyan.overlay.link.pacing.Alarm;
 import dev.banyan.overlay.live.LiveShell;
 import dev.banyan.overlay.live.StreamsOwner;
 import dev.banyan.overlay.live.core.LiveFeed;
+import dev.banyan.overlay.route.Destination;
+import dev.banyan.overlay.route.Router;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.attach.Attachment;
 import dev.banyan.tree.config.Durations;
@@ -42,7 +44,7 @@ import org.slf4j.LoggerFactory;
  * Runs the {@link GroupCore} of one session. The core, the tree links and the streaming actor share one event loop, so nothing here needs a lock.
  * Methods run on that loop unless noted.
  */
-final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupActions, StreamsOwner {
+final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupActions, StreamsOwner, Router.Tree {
     /** Connects the loop to the session's actors. Called on the loop unless noted; must not block. */
     interface Listener {
         void mail(NodeId to, TreeMessage message);
@@ -110,8 +112,13 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
                 host.nanoClock(),
                 effect -> Events.of(effect, host.self(), Instant.now()).ifPresent(events::publish),
                 this));
-        this.ports =
-                new TreePorts(name, this, host.links(), new TreeFrames(name, settings.controlBytesMax()), transfers);
+        this.ports = new TreePorts(
+                name,
+                this,
+                host.links(),
+                new TreeFrames(name, settings.controlBytesMax()),
+                transfers,
+                new Router(host.self(), settings.controlBytesMax(), this, features.packets()));
         SplittableRandom random = new SplittableRandom(host.self().digest() * 31L + name.hashCode());
         this.core = new GroupCore(
                 host.member(),
@@ -316,6 +323,28 @@ final class GroupLoop<F extends GroupFeatures> implements GroupContext, GroupAct
         over = true;
         wake.cancel();
         live.close("this node has crashed", false);
+    }
+
+    // ---- routed packets
+
+    /** Any thread. */
+    void send(Destination to, byte[] payload, boolean bulk) {
+        later(() -> ports.router().send(to, payload, bulk));
+    }
+
+    @Override
+    public Optional<NodeId> parent() {
+        return core.attachment().parent();
+    }
+
+    @Override
+    public Optional<NodeId> childTowards(NodeId member) {
+        return core.attachment().childTowards(member);
+    }
+
+    @Override
+    public Optional<NodeId> member(String memberName) {
+        return core.member(memberName);
     }
 
     // ---- live streams

@@ -16,6 +16,7 @@ import dev.banyan.overlay.membership.EdgeChannel;
 import dev.banyan.overlay.membership.GroupAddress;
 import dev.banyan.overlay.membership.GroupContacts;
 import dev.banyan.overlay.membership.ReplaceableActorRef;
+import dev.banyan.overlay.route.Destination;
 import dev.banyan.tree.actor.BuilderListener;
 import dev.banyan.tree.actor.TreeBuilder;
 import dev.banyan.tree.actor.TreeMail;
@@ -299,6 +300,11 @@ public final class GroupSession<F extends GroupFeatures> {
     /** The access of features to the session. */
     public GroupContext context() {
         return loop;
+    }
+
+    /** See {@link dev.banyan.overlay.route.PacketSender#send}. Any thread. */
+    public void send(Destination to, byte[] payload, boolean bulk) {
+        loop.send(to, payload, bulk);
     }
 
     public F features() {

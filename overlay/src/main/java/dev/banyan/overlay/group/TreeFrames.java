@@ -66,6 +66,8 @@ final class TreeFrames {
     static final int TRANSFER_MESSAGE = 17;
     /** Frame type of a message about shared values. */
     static final int STATE_MESSAGE = 21;
+    /** Frame type of a packet for one member. */
+    static final int PACKET = 22;
 
     private static final Logger LOG = LoggerFactory.getLogger(TreeFrames.class);
 

@@ -7,6 +7,7 @@ import dev.banyan.overlay.link.LinkEnd;
 import dev.banyan.overlay.link.LinkListener;
 import dev.banyan.overlay.link.frame.Frame;
 import dev.banyan.overlay.link.frame.LinkReason;
+import dev.banyan.overlay.route.Router;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.protocol.NodeId;
 import io.netty.buffer.ByteBuf;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * One tree link, from the order to dial or accept it until it is closed. What is sent before it opens waits; the core sends a bounded
  * number of messages to a child it has just accepted. On the group's event loop only.
  */
-final class TreePort implements LinkListener, TreeBacklog.Wire {
+final class TreePort implements LinkListener, TreeBacklog.Wire, Router.Wire {
     private static final int WAITING_MAX = 64;
 
     /** A message that becomes a frame when it is known what both ends of the link speak. */
@@ -39,6 +40,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
     private final TreeBacklog backlog = new TreeBacklog(this);
     private @Nullable Link link;
     private long keepAliveNanos;
+    private boolean heard;
     /** Why this node has closed it; null while it has not. */
     private @Nullable String closeReason;
 
@@ -65,6 +67,13 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
     @Override
     public void write(StateMessage message) {
         send(version -> owner.frames().encode(message, version));
+    }
+
+    @Override
+    public void write(byte[] packet) {
+        if (link != null) {
+            send(link, new TreeFrames.Encoded(TreeFrames.PACKET, packet));
+        }
     }
 
     void send(Message message) {
@@ -135,6 +144,7 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
             return;
         }
         link = opened;
+        owner.router().linkOpened(number, opened.peer(), this);
         waiting.forEach(message -> send(opened, message));
         waiting.clear();
         if (keepAliveNanos > 0) {
@@ -158,6 +168,10 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
     }
 
     private void take(Link from, Frame frame) {
+        if (!heard) {
+            heard = true;
+            owner.router().heard(number);
+        }
         if (owner.live().received(number, frame)) {
             return;
         }
@@ -176,6 +190,9 @@ final class TreePort implements LinkListener, TreeBacklog.Wire {
     public void drained(Link drained) {
         if (closeReason == null) {
             owner.live().linkDrained(number);
+            if (owner.router().drained(number)) {
+                owner.group().later(() -> owner.router().resume(number));
+            }
             if (!backlog.isEmpty()) {
                 // One message now and the rest after the streams' turn, so that neither starves the other.
                 backlog.writeNext();

@@ -8,6 +8,7 @@ import dev.banyan.overlay.link.OfferedLink;
 import dev.banyan.overlay.link.frame.LinkKind;
 import dev.banyan.overlay.link.frame.LinkReason;
 import dev.banyan.overlay.live.LiveShell;
+import dev.banyan.overlay.route.Router;
 import dev.banyan.overlay.state.core.StateMessage;
 import dev.banyan.tree.actor.UnknownKindException;
 import dev.banyan.tree.protocol.NodeId;
@@ -29,6 +30,7 @@ final class TreePorts {
     private final GroupLoop<?> group;
     private final LinkService service;
     private final TreeFrames frames;
+    private final Router router;
     private final Map<Integer, TreePort> ports = new HashMap<>();
     private final WideFrames wide = new WideFrames();
     private final Map<NodeId, OfferedLink> offers = new HashMap<>();
@@ -36,7 +38,14 @@ final class TreePorts {
     /** Links over which the neighbour has announced all transfers that are on offer. */
     private final Set<Integer> caughtUp = new HashSet<>();
 
-    TreePorts(String name, GroupLoop<?> group, LinkService service, TreeFrames frames, TransferFeature transfers) {
+    TreePorts(
+            String name,
+            GroupLoop<?> group,
+            LinkService service,
+            TreeFrames frames,
+            TransferFeature transfers,
+            Router router) {
+        this.router = router;
         this.transfers = transfers;
         this.name = name;
         this.group = group;
@@ -54,6 +63,10 @@ final class TreePorts {
 
     TreeFrames frames() {
         return frames;
+    }
+
+    Router router() {
+        return router;
     }
 
     LiveShell live() {
@@ -175,6 +188,7 @@ final class TreePorts {
 
     private void forget(int number) {
         live().linkClosed(number);
+        router.linkClosed(number);
         if (caughtUp.remove(number)) {
             transfers.offersKnown(!caughtUp.isEmpty());
         }
@@ -217,6 +231,8 @@ final class TreePorts {
                 }
                 group.tell((core, now) -> core.received(now, number, message));
                 return true;
+            } else if (type == TreeFrames.PACKET) {
+                return router.received(number, bytes);
             } else if (type == TreeFrames.STATE_MESSAGE) {
                 StateMessage message = frames.stateMessage(bytes);
                 // On a new link, a neighbour announces its transfers before it sends its first state message.

@@ -88,6 +88,7 @@ final class MemberFeatures {
                         .map(directory -> directory.resolve("topics").resolve(name)),
                 settings.topic().durable(),
                 streams,
+                new CurrentPackets(this::session, settings.controlBytesMax() / 2),
                 state.tables(),
                 state.questions(),
                 settings.state().messageBytesMax() / 2,
@@ -170,7 +171,7 @@ final class MemberFeatures {
     private SessionFeatures createFeatures(GroupContext group, GroupFeatures.StateLinks links) {
         Lazy<SessionTransfers> transfers = new Lazy<>(() -> new SessionTransfers(
                 group, services, new SessionTransfers.Wiring(this, storage.get(), releases.get())));
-        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(links));
+        SessionFeatures features = new SessionFeatures(group, transfers, state.actions(links), durableTopics);
         features.applyLimits(() -> upLimitBitsPerSecond, () -> crossSiteLimitBitsPerSecond);
         return features;
     }

@@ -8,6 +8,7 @@ import dev.banyan.overlay.group.GroupFeatures;
 import dev.banyan.overlay.group.TransferFeature;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.patch.Patches;
+import dev.banyan.overlay.route.PacketListener;
 import dev.banyan.overlay.state.core.StateActions;
 import dev.banyan.overlay.transfers.FileSender;
 import java.util.concurrent.CompletableFuture;
@@ -20,8 +21,10 @@ public final class SessionFeatures implements GroupFeatures {
     private final Lazy<SessionTransfers> parts;
     private final TransferFeature transfers;
     private final StateActions state;
+    private final PacketListener packets;
 
-    SessionFeatures(GroupContext group, Lazy<SessionTransfers> parts, StateActions state) {
+    SessionFeatures(GroupContext group, Lazy<SessionTransfers> parts, StateActions state, PacketListener packets) {
+        this.packets = packets;
         this.group = group;
         this.parts = parts;
         this.transfers = new LazyTransfers(parts);
@@ -36,6 +39,11 @@ public final class SessionFeatures implements GroupFeatures {
     @Override
     public StateActions state() {
         return state;
+    }
+
+    @Override
+    public PacketListener packets() {
+        return packets;
     }
 
     FileSender sender() {

@@ -5,6 +5,9 @@ import dev.banyan.overlay.PurgeResult;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
+import dev.banyan.overlay.route.Destination;
+import dev.banyan.overlay.route.PacketListener;
+import dev.banyan.overlay.route.PacketSender;
 import dev.banyan.overlay.state.QueryService;
 import dev.banyan.overlay.state.Tables;
 import dev.banyan.overlay.state.core.StateMessage;
@@ -27,7 +30,7 @@ import java.util.function.LongSupplier;
  * The durable topics of one group on this node. They start when the node is configured to store, has files from an earlier run, learns of a store
  * or needs one. Until then it only asks each new parent for stores. Any thread.
  */
-public final class DurableTopics {
+public final class DurableTopics implements PacketListener {
     static final String TABLE = Tables.RESERVED + "topic-stores";
     private static final String QUERY = StateMessage.Asked.TO_ROOT + "topic-stores";
 
@@ -45,6 +48,7 @@ public final class DurableTopics {
             Optional<Path> directory,
             DurableSettings settings,
             LiveStreams streams,
+            PacketSender packets,
             Tables tables,
             QueryService queries,
             int responseBytesMax,
@@ -75,6 +79,16 @@ public final class DurableTopics {
     /** Starts storing, and following the other stores. */
     public void start() {
         service.whenStarted(started -> started.start());
+    }
+
+    @Override
+    public void received(Destination.Path from, byte[] payload) {
+        service.ifStarted().ifPresent(started -> started.received(from, payload));
+    }
+
+    @Override
+    public void returned(byte[] head, boolean unsupported) {
+        service.ifStarted().ifPresent(started -> started.returned(head, unsupported));
     }
 
     private boolean isUnused() {

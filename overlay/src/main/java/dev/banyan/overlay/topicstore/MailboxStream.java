@@ -21,7 +21,9 @@ final class MailboxStream implements PublisherListener {
 
     private static final int FRAGMENT_BYTES = 8 << 10;
     private static final long BACKLOG_BYTES_MAX = 16 << 20;
-    private static final Duration IDLE = Duration.ofMinutes(2);
+    /** Short, because an open stream takes a slot of the stream table on every ancestor. */
+    private static final Duration IDLE = Duration.ofSeconds(3);
+
     private static final Duration STALLED = Duration.ofSeconds(10);
 
     private final StoreHost host;

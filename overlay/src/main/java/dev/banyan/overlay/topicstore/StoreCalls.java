@@ -1,61 +1,130 @@
 package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.TopicCodec;
+import dev.banyan.overlay.live.MessageFormat;
 import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.route.Destination;
+import dev.banyan.overlay.route.PacketSender;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Matches requests and responses over a {@link StoreMailbox}. Each caller has at most one request per store outstanding, which bounds the tables. */
+/**
+ * Matches requests and responses. They travel as routed packets, or through the {@link StoreMailbox} if an older node is on the path. Each caller
+ * has at most one request per store outstanding, which bounds the tables.
+ */
 final class StoreCalls implements StoreClient {
     private static final Logger LOG = LoggerFactory.getLogger(StoreCalls.class);
     private static final TopicCodec<Envelope> CODEC = TopicCodec.cbor(Envelope.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** A call fails when its store has been silent for this long. */
+    static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    /** Packets are lost when the tree changes, so a request is repeated after this silence. */
+    private static final Duration REPEAT = Duration.ofMillis(600);
+
+    /** How long the mailbox is used before packets are tried again. */
+    private static final Duration FALLBACK = Duration.ofSeconds(5);
 
     /** Requests with large responses that are outstanding at one store. */
     private static final int READS_MAX = 8;
 
-    /** @param replyTo empty in a response */
-    record Envelope(long id, String replyTo, StoreMessage message) {}
+    /** Of the requests that have arrived in part. */
+    private static final int PARTIAL_REQUEST_BYTES_MAX = 16 << 20;
 
-    private record Call(String to, StoreMessage request, Consumer<StoreMessage> response) {
-        boolean isRead() {
-            return !(request instanceof StoreMessage.Confirm || request instanceof StoreMessage.RaiseClock);
+    /** Of the responses that have arrived in part; one at a time from each store. */
+    private static final long PARTIAL_RESPONSE_BYTES_MAX = 2L * MessageFormat.BODY_BYTES_MAX;
+
+    /**
+     * A request or response.
+     *
+     * @param replyTo empty in a response. In a request, the caller's mailbox; or in a packet, which needs none, the address of the store
+     */
+    record Envelope(long id, String replyTo, StoreMessage message) {
+        byte[] encode() {
+            return Encoding.encode(CODEC, this);
         }
     }
 
-    private record Sent(Call call, long nanos) {}
+    private static final class Call {
+        final long id;
+        final KnownStore store;
+        final StoreMessage request;
+        final Consumer<StoreMessage> response;
+        boolean routed;
+        boolean repeated;
+        long heardNanos;
+        long repeatNanos;
+
+        Call(long id, KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
+            this.id = id;
+            this.store = store;
+            this.request = request;
+            this.response = response;
+        }
+
+        String to() {
+            return store.address();
+        }
+    }
 
     private final StoreHost host;
     private final StoreCatalog catalog;
     private final String address;
     private final StoreMailbox mailbox;
-    private final @Nullable TopicStore local;
+    private final SegmentSender sender;
+    private final SegmentAssembler requestParts;
+    private final SegmentAssembler responseParts;
+    private final @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local;
+    private final @Nullable RoutedRequests requests;
     private final Queue<Call> queued = new ArrayDeque<>();
-    private final Map<Long, Sent> sent = new LinkedHashMap<>();
+    private final Map<Long, Call> sent = new LinkedHashMap<>();
     private final Map<String, Integer> reads = new HashMap<>();
-    private long lastId;
 
-    StoreCalls(StoreHost host, StoreCatalog catalog, String address, @Nullable TopicStore local) {
+    /** By address, when a packet to that store last met an older node. */
+    private final Map<String, Long> unroutableNanos = new HashMap<>();
+
+    /** A store tells the calls of all nodes apart by their IDs. */
+    private long lastId = ThreadLocalRandom.current().nextLong();
+
+    /** @param local serves a request from this node's store, and responds later on the loop */
+    StoreCalls(
+            StoreHost host,
+            StoreCatalog catalog,
+            PacketSender packets,
+            String address,
+            @Nullable BiConsumer<StoreMessage, Consumer<StoreMessage>> local) {
         this.host = host;
         this.catalog = catalog;
         this.address = address;
         this.local = local;
-        this.mailbox = new StoreMailbox(host, address, this::received, this::sendQueued);
+        this.mailbox = new StoreMailbox(host, address, this::mailed, this::sendQueued);
+        this.sender = new SegmentSender(host, packets);
+        this.requestParts = new SegmentAssembler(host, sender, PARTIAL_REQUEST_BYTES_MAX);
+        this.responseParts = new SegmentAssembler(host, sender, PARTIAL_RESPONSE_BYTES_MAX);
+        this.requests = local == null ? null : new RoutedRequests(host, sender, local);
+    }
+
+    /** Whether a request can have a large response. Such requests take turns, so a store must not hold one back to wait for an event. */
+    static boolean isRead(StoreMessage request) {
+        return !(request instanceof StoreMessage.Confirm || request instanceof StoreMessage.RaiseClock);
     }
 
     @Override
     public void ask(KnownStore store, StoreMessage request, Consumer<StoreMessage> response) {
-        send(new Call(store.address(), request, response));
+        send(new Call(++lastId, store, request, response));
     }
 
     private void sendQueued() {
@@ -65,77 +134,174 @@ final class StoreCalls implements StoreClient {
     }
 
     private void send(Call call) {
-        TopicStore own = call.to().equals(address) ? local : null;
-        boolean waits =
-                (own == null && !mailbox.open()) || (call.isRead() && reads.getOrDefault(call.to(), 0) >= READS_MAX);
-        if (waits) {
+        call.routed = !call.to().equals(address) && !unroutableNanos.containsKey(call.to());
+        boolean mailed = !call.to().equals(address) && !call.routed;
+        if ((mailed && !mailbox.open()) || (isRead(call.request) && reads.getOrDefault(call.to(), 0) >= READS_MAX)) {
             queued.add(call);
             return;
         }
-        long id = ++lastId;
-        sent.put(id, new Sent(call, host.nanos()));
-        if (call.isRead()) {
+        sent.put(call.id, call);
+        heard(call);
+        if (isRead(call.request)) {
             reads.merge(call.to(), 1, Integer::sum);
         }
-        if (own != null) {
-            own.serve(call.request(), response -> complete(id, response));
-        } else if (catalog.isOnline(call.to())) {
-            mailbox.send(call.to(), Encoding.encode(CODEC, new Envelope(id, address, call.request())));
+        if (local != null && call.to().equals(address)) {
+            local.accept(call.request, response -> complete(call, response));
+        } else if (!catalog.isOnline(call.to()) || call.to().equals(address)) {
+            host.loop().execute(() -> complete(call, new StoreMessage.Failed("it is offline")));
+        } else if (mailed) {
+            mailbox.send(call.to(), new Envelope(call.id, address, call.request).encode());
         } else {
-            host.loop().execute(() -> complete(id, new StoreMessage.Failed("it is offline")));
+            route(call);
         }
     }
 
-    private void complete(long id, StoreMessage response) {
-        Sent request = sent.remove(id);
-        if (request != null) {
-            if (request.call().isRead()) {
-                reads.computeIfPresent(request.call().to(), (to, count) -> count == 1 ? null : count - 1);
+    private void route(Call call) {
+        call.repeatNanos = host.nanos() + REPEAT.toNanos();
+        byte[] request = new Envelope(call.id, call.to(), call.request).encode();
+        sender.send(new Destination.Member(call.store.node()), Segment.REQUEST, call.id, request, () -> {});
+    }
+
+    private void heard(Call call) {
+        call.heardNanos = host.nanos();
+        call.repeatNanos = call.heardNanos + REPEAT.toNanos();
+    }
+
+    private boolean withdraw(Call call) {
+        if (sent.remove(call.id) == null) {
+            return false;
+        }
+        sender.cancel(call.id);
+        if (isRead(call.request)) {
+            reads.computeIfPresent(call.to(), (to, count) -> count == 1 ? null : count - 1);
+        }
+        return true;
+    }
+
+    private void complete(Call call, StoreMessage response) {
+        if (withdraw(call)) {
+            if (isRead(call.request)) {
                 sendQueued();
             }
-            request.call().response().accept(response);
+            call.response.accept(response);
         }
     }
 
-    private void received(byte[] datagram) {
-        Envelope envelope;
-        try {
-            envelope = CODEC.decode(ByteBuffer.wrap(datagram));
-        } catch (IOException e) {
-            LOG.warn("ignoring a malformed message about durable topics: {}", e.toString());
+    /** A packet has arrived. */
+    void received(Destination.Path from, byte[] payload) {
+        Segment segment = Segment.decode(payload);
+        if (segment == null) {
+            return;
+        }
+        Call call = sent.get(segment.call());
+        // A store with a hung disk still takes every repetition of a long request.
+        if (call != null && !segment.is(Segment.CANCEL) && !(segment.is(Segment.NEXT) && call.repeated)) {
+            heard(call);
+        }
+        if (segment.is(Segment.REQUEST)) {
+            requested(from, requestParts.add(from, segment));
+        } else if (segment.is(Segment.NEXT)) {
+            sender.next(segment.call());
+        } else if (segment.is(Segment.CANCEL)) {
+            sender.cancel(segment.call());
+        } else if (segment.is(Segment.RESPONSE) && call != null) {
+            Envelope response = decode(responseParts.add(from, segment));
+            if (response != null) {
+                answered(call, response.message());
+            }
+        } else if (segment.has(Segment.ENDS_BURST)) {
+            sender.signal(from, Segment.CANCEL, segment.call());
+        }
+    }
+
+    private void requested(Destination.Path from, byte @Nullable [] bytes) {
+        Envelope request = decode(bytes);
+        if (bytes == null || request == null) {
+            return;
+        }
+        if (requests != null && request.replyTo().equals(address)) {
+            requests.received(from, request.id(), request.message(), bytes.length);
+        } else {
+            // The revisions that the caller knows may be those of an erased store.
+            byte[] refusal = new Envelope(request.id(), "", new StoreMessage.Failed("it has restarted")).encode();
+            sender.send(from, Segment.RESPONSE, request.id(), refusal, () -> {});
+        }
+    }
+
+    /** See {@link dev.banyan.overlay.route.PacketListener#returned}. */
+    void returned(byte[] head, boolean unsupported) {
+        Segment segment = Segment.decode(head);
+        Call call = segment == null ? null : sent.get(segment.call());
+        if (call == null || !call.routed) {
+            return;
+        }
+        if (unsupported) {
+            unroutableNanos.put(call.to(), host.nanos());
+            withdraw(call);
+            send(call);
+        } else {
+            sender.cancel(call.id);
+            call.repeatNanos = host.nanos();
+        }
+    }
+
+    private void mailed(byte[] datagram) {
+        Envelope envelope = decode(datagram);
+        if (envelope == null) {
             return;
         }
         if (envelope.replyTo().isEmpty()) {
-            Sent request = sent.get(envelope.id());
-            if (request != null) {
-                complete(
-                        envelope.id(),
-                        envelope.message().answers(request.call().request())
-                                ? envelope.message()
-                                : new StoreMessage.Failed("its response is malformed"));
+            Call call = sent.get(envelope.id());
+            if (call != null) {
+                answered(call, envelope.message());
             }
         } else if (local != null && TopicFilter.isInternal(envelope.replyTo())) {
-            local.serve(
+            local.accept(
                     envelope.message(),
-                    response -> mailbox.send(
-                            envelope.replyTo(), Encoding.encode(CODEC, new Envelope(envelope.id(), "", response))));
+                    response -> mailbox.send(envelope.replyTo(), new Envelope(envelope.id(), "", response).encode()));
         }
+    }
+
+    private static @Nullable Envelope decode(byte @Nullable [] bytes) {
+        try {
+            return bytes == null ? null : CODEC.decode(ByteBuffer.wrap(bytes));
+        } catch (IOException e) {
+            LOG.warn("ignoring a malformed message about durable topics: {}", e.toString());
+            return null;
+        }
+    }
+
+    private void answered(Call call, StoreMessage response) {
+        complete(
+                call, response.answers(call.request) ? response : new StoreMessage.Failed("its response is malformed"));
     }
 
     /** Returns whether further ticks are needed. */
     boolean tick() {
-        if (local != null) {
+        if (requests != null) {
             mailbox.open();
+            requests.tick();
         }
-        new LinkedHashMap<>(sent).forEach((id, request) -> {
-            String to = request.call().to();
-            if (!to.equals(address)
-                    && (!catalog.isOnline(to)
-                            || (host.hasElapsed(TIMEOUT, request.nanos()) && !mailbox.isReceiving(TIMEOUT)))) {
-                complete(id, new StoreMessage.Failed("it does not respond"));
+        sender.tick();
+        for (Call call : List.copyOf(sent.values())) {
+            if (!call.to().equals(address)) {
+                check(call);
             }
-        });
+        }
         sendQueued();
-        return mailbox.tick() || !sent.isEmpty() || !queued.isEmpty();
+        unroutableNanos.values().removeIf(since -> host.hasElapsed(FALLBACK, since));
+        boolean assembling = requestParts.tick();
+        assembling |= responseParts.tick();
+        return mailbox.tick() || assembling || !sent.isEmpty() || !queued.isEmpty();
+    }
+
+    private void check(Call call) {
+        boolean silent = host.hasElapsed(TIMEOUT, call.heardNanos) && (call.routed || !mailbox.isReceiving(TIMEOUT));
+        if (silent || !catalog.isOnline(call.to())) {
+            complete(call, new StoreMessage.Failed("it does not respond"));
+        } else if (call.routed && host.nanos() - call.repeatNanos >= 0 && !sender.isSending(call.id)) {
+            call.repeated = true;
+            route(call);
+        }
     }
 }

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Unreliable datagrams between nodes. An address is an internal topic with one subscriber, and each sender keeps one stream to it. */
+/** Unreliable datagrams to, from and through nodes that do not route packets. An address is an internal topic, and each sender opens a stream to it. */
 final class StoreMailbox implements ChunkFeed.Receiver {
     private static final int STREAMS_MAX = 256;
     private static final int WINDOW_BYTES = 4 << 20;

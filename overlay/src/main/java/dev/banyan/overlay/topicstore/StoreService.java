@@ -9,6 +9,7 @@ import dev.banyan.overlay.listener.ListenerThreads;
 import dev.banyan.overlay.listener.SerialExecutor;
 import dev.banyan.overlay.live.core.StreamId;
 import dev.banyan.overlay.live.core.TopicFilter;
+import dev.banyan.overlay.route.Destination;
 import dev.banyan.overlay.status.DurableReport;
 import java.io.IOException;
 import java.time.Duration;
@@ -93,7 +94,7 @@ final class StoreService {
                         0,
                         KnownStore.PROTOCOL))
                 : Optional.empty();
-        this.calls = new StoreCalls(host, catalog, address, store);
+        this.calls = new StoreCalls(host, catalog, wiring.packets(), address, store == null ? null : store::serve);
         this.context = new StoreContext(host, catalog, calls, wiring.awaitsContact(), this::startTicks);
         this.survey = new DurableSurvey(context, names, store, wiring.queries(), wiring.responseBytesMax());
         this.handshake = store == null ? null : new ClockHandshake(context, store.clock());
@@ -135,6 +136,18 @@ final class StoreService {
                 return Done.getInstance();
             }));
         });
+    }
+
+    void received(Destination.Path from, byte[] payload) {
+        host.loop().execute(() -> {
+            if (!stopped) {
+                calls.received(from, payload);
+            }
+        });
+    }
+
+    void returned(byte[] head, boolean unsupported) {
+        host.loop().execute(() -> calls.returned(head, unsupported));
     }
 
     /** Encodes as many of the known stores as fit. */

@@ -337,6 +337,17 @@ class DurableTopicNodesTest {
     }
 
     @Test
+    void aDurableNameHoldsNoStream() {
+        startEdge("idle", "idle");
+        Subscription subscription =
+                topic("idle", "orders.idle").listen(ListenOptions.latest().withDurableName("idle"), next -> {});
+        subscription.waitUntilReady(SOON);
+
+        assertThat(Await.result(party.at("idle").topicStats(), SOON).streams()).isZero();
+        Await.result(subscription.drain(), SOON);
+    }
+
+    @Test
     void noWildcardMatchesTheTrafficOfStores() {
         Set<String> topics = ConcurrentHashMap.newKeySet();
         Subscription all = party.at("a")

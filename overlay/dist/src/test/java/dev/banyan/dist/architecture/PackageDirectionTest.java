@@ -126,6 +126,7 @@ class PackageDirectionTest {
                 Part.of("overlay.text"),
                 Part.of("overlay.spring"),
                 Part.of("overlay.buffer"),
+                Part.of("overlay.route", "tree.protocol"),
                 Part.of("overlay.admission", "tree.config"),
                 Part.of("overlay.link.emulation", "tree.config", "tree.latency", "tree.table"),
                 Part.of("overlay.link.frame", "tree.protocol"),
@@ -283,6 +284,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.group",
+                        "overlay.route",
                         "overlay.status",
                         "tree.site",
                         "overlay",
@@ -324,6 +326,7 @@ class PackageDirectionTest {
                         "tree.protocol"),
                 Part.of(
                         "overlay.member",
+                        "overlay.route",
                         "overlay",
                         "overlay.status",
                         "overlay.patch",
@@ -406,6 +409,7 @@ class PackageDirectionTest {
                         "tree.."),
                 Part.of(
                         "overlay.topicstore",
+                        "overlay.route",
                         "overlay",
                         "overlay.buffer",
                         "overlay.listener",

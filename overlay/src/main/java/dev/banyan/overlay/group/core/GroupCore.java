@@ -152,6 +152,11 @@ public final class GroupCore {
         return attachment;
     }
 
+    /** The latest incarnation of a member, according to the member table. */
+    public Optional<NodeId> member(String name) {
+        return memberTable.idOf(name);
+    }
+
     /** What this node, as its source, knows of a transfer; empty for transfers of others and unknown ones. */
     public Optional<TransferOutcome> outcome(TransferId id) {
         return directory.outcome(id);

@@ -8,6 +8,7 @@ import dev.banyan.tree.protocol.Site;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -149,6 +150,14 @@ final class MemberTable {
             state.forEachMember(entry -> count[0]++);
         }
         return count[0];
+    }
+
+    /** The latest incarnation of a member. */
+    Optional<NodeId> idOf(String name) {
+        return Optional.ofNullable(state)
+                .flatMap(table -> table.valueOf(name, StateCore.MEMBER_TABLE))
+                .flatMap(value -> MemberEntry.decode(name, value))
+                .map(MemberEntry::id);
     }
 
     /** See {@link StateCore#hasDeparted}. */

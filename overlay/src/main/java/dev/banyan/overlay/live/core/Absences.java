@@ -138,6 +138,10 @@ final class Absences {
 
     /** An announced stream has found no room. If some of it is acknowledged already, nobody waits for those who miss it. */
     void refused(PeerLink link, LiveFrame.StreamAnnounced stream) {
+        if (TopicFilter.isInternal(stream.stream().topic())) {
+            // Its sender repeats what is lost, and no application has missed anything.
+            return;
+        }
         if (link.isChild() && link.refusedStreams.size() < state.settings.streamLimit()) {
             link.refusedStreams.add(stream.stream());
         }

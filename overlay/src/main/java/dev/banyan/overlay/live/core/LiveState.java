@@ -214,11 +214,22 @@ final class LiveState {
      */
     @Nullable
     TopicState admit(StreamId id, boolean fromBelow) {
-        if (streams.size() >= settings.streamLimit() || (fromBelow && crowdsOutOthers(id.topic()))) {
+        if (streams.size() >= settings.streamLimit()
+                || (fromBelow && crowdsOutOthers(id.topic()))
+                || exceedsInternalShare(id.topic())) {
             refuse("stream " + id, "stream-limit");
             return null;
         }
         return topic(id.topic());
+    }
+
+    /** The streams that nodes use among themselves leave half of the table to applications. */
+    private boolean exceedsInternalShare(String name) {
+        return TopicFilter.isInternal(name)
+                && streams.keySet().stream()
+                                .filter(id -> TopicFilter.isInternal(id.topic()))
+                                .count()
+                        >= Math.max(1, settings.streamLimit() / 2);
     }
 
     /** A blocked topic must leave room for the others. Streams that only wait for the tree to heal do not count. */
