@@ -154,7 +154,6 @@ final class MessageDatabase implements AutoCloseable {
     /** Applies all updates or none, with one sync. */
     void write(List<StoreUpdate> updates, long nowMillis) throws SQLException {
         sql.transaction(() -> {
-            long bytesBefore = counters.get("bytes");
             List<StoreUpdate> run = new ArrayList<>();
             // Each run of one stream gets its own mark, so that the log keeps the order of arrival.
             for (StoreUpdate update : updates) {
@@ -169,7 +168,10 @@ final class MessageDatabase implements AutoCloseable {
             if (!run.isEmpty()) {
                 apply(run, nowMillis);
             }
-            expiry.enforceSizeLimits(counters.get("bytes") - bytesBefore);
+            expiry.enforceSizeLimits(updates.stream()
+                    .flatMap(update -> update.chunks().stream())
+                    .mapToLong(chunk -> chunk.bytes().length + ROW_BYTES)
+                    .sum());
         });
     }
 
@@ -190,6 +192,7 @@ final class MessageDatabase implements AutoCloseable {
         StreamRow row = findOrCreate(updates.get(0).stream());
         StreamSummary before = row.summary();
         NumberRanges synced = before.synced();
+        expiry.makeRoom(newBytes(synced, updates));
         long last = before.last();
         long micros = before.micros();
         boolean closed = before.closed();
@@ -236,6 +239,19 @@ final class MessageDatabase implements AutoCloseable {
                 messages,
                 bytes,
                 row.id());
+    }
+
+    /** The size of the chunks that a store lacks entirely. */
+    private static long newBytes(NumberRanges synced, List<StoreUpdate> updates) {
+        long bytes = 0;
+        long highest = synced.highest();
+        for (StoreUpdate update : updates) {
+            for (Chunk chunk : update.chunks()) {
+                bytes += chunk.first() > highest ? chunk.bytes().length + ROW_BYTES : 0;
+                highest = Math.max(highest, chunk.last());
+            }
+        }
+        return bytes;
     }
 
     /** Adds the marks of another store, with one sync. They precede their messages, so that a store never has a message without its order. */

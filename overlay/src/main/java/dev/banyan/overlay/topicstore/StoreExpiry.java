@@ -74,9 +74,14 @@ final class StoreExpiry {
         return surplus.hiddenUpTo(topic, stream);
     }
 
+    /** Evicts for a write before it, in its transaction. The write then reuses the freed pages, which saves overwriting them with zeros. */
+    void makeRoom(long bytes) throws SQLException {
+        repeat(() -> deleteExcess(bytes), 2 * bytes);
+    }
+
     /** Makes up for a write, in its transaction. A larger excess, from a limit that was lowered, is left to {@link #expire}. */
-    void enforceSizeLimits(long addedBytes) throws SQLException {
-        repeat(this::deleteExcess, 2 * addedBytes + TRANSACTION_BYTES);
+    void enforceSizeLimits(long writtenBytes) throws SQLException {
+        repeat(() -> deleteExcess(0), 2 * writtenBytes + TRANSACTION_BYTES);
     }
 
     /**
@@ -105,14 +110,14 @@ final class StoreExpiry {
         return true;
     }
 
-    private long deleteExcess() throws SQLException {
+    private long deleteExcess(long comingBytes) throws SQLException {
         for (int rule = 1; rule <= settings.retention().size(); rule++) {
             long limit = settings.rule(rule).maxBytes();
             if (limit != RetentionRule.UNLIMITED && counters.get("bytes-" + rule) > limit) {
                 return deleteOldest(rule, Long.MAX_VALUE);
             }
         }
-        return counters.get("bytes") > settings.maxBytes() ? evict(true) : 0;
+        return counters.get("bytes") + comingBytes > settings.maxBytes() ? evict(true) : 0;
     }
 
     /** Takes from the rule that holds the most, so that a busy pattern displaces only its own messages. */
@@ -223,7 +228,7 @@ final class StoreExpiry {
     boolean expire(long nowMillis, long orderedUpTo, int tombstonesMax) throws SQLException {
         AtomicBoolean more = new AtomicBoolean();
         sql.transaction(() -> more.set(repeat(this::deletePurged, TRANSACTION_BYTES)
-                || repeat(this::deleteExcess, TRANSACTION_BYTES)
+                || repeat(() -> deleteExcess(0), TRANSACTION_BYTES)
                 || repeat(() -> deleteTooOld(nowMillis), TRANSACTION_BYTES)
                 || trimSome(orderedUpTo)));
         if (!more.get()) {
