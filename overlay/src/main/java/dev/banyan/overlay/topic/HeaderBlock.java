@@ -3,7 +3,9 @@ package dev.banyan.overlay.topic;
 import dev.banyan.overlay.Headers;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
@@ -20,16 +22,23 @@ final class HeaderBlock {
         if (headers.isEmpty()) {
             return NONE;
         }
-        ByteBuffer block = ByteBuffer.allocate(Short.BYTES + Headers.BYTES_MAX);
-        block.putShort((short) headers.names().size());
+        List<byte[]> fields = new ArrayList<>();
+        int size = Short.BYTES;
         for (String name : headers.names()) {
             byte[] named = name.getBytes(StandardCharsets.UTF_8);
             byte[] value = headers.bytes(name).orElse(NONE);
-            block.putShort((short) named.length).put(named).putInt(value.length).put(value);
+            fields.add(named);
+            fields.add(value);
+            size += Short.BYTES + named.length + Integer.BYTES + value.length;
         }
-        byte[] bytes = new byte[block.position()];
-        block.flip().get(bytes);
-        return bytes;
+        ByteBuffer block = ByteBuffer.allocate(size);
+        block.putShort((short) headers.names().size());
+        for (int i = 0; i < fields.size(); i += 2) {
+            byte[] name = fields.get(i);
+            byte[] value = fields.get(i + 1);
+            block.putShort((short) name.length).put(name).putInt(value.length).put(value);
+        }
+        return block.array();
     }
 
     /** Takes the headers off the begin of a body. */

@@ -3,7 +3,9 @@ package dev.banyan.overlay.topic;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import dev.banyan.overlay.Headers;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.api.Test;
@@ -69,5 +71,15 @@ class HeaderBlockTest {
     void aHeaderWithoutANameIsRefused() {
         assertRefused(
                 ByteBuffer.allocate(20).putShort((short) 1).putShort((short) 0).putInt(0), "must have a name");
+    }
+
+    @Test
+    void aSmallHeaderAllocatesLittle() {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        Headers headers = Headers.of("traceparent", "0".repeat(55));
+        HeaderBlock.encode(headers);
+        long before = threads.getCurrentThreadAllocatedBytes();
+        HeaderBlock.encode(headers);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(4096);
     }
 }
