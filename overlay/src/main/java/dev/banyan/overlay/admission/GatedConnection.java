@@ -7,10 +7,14 @@ import org.apache.pekko.actor.Terminated;
 import org.apache.pekko.io.Tcp;
 import org.apache.pekko.io.TcpMessage;
 import org.apache.pekko.util.ByteString;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Relays between an accepted socket and the stream that serves it. It reads the first bytes itself, so that a silent connection costs
  * no stream and no TLS buffers. The socket is reset when this actor stops.
+ *
+ * <p>An HTTP connection is closed when it is idle: no bytes move, none wait for the peer to read, and the server does not
+ * {@linkplain PortGate#hold hold} it. Back-pressure is therefore never idleness. TCP detects a peer that has died meanwhile.
  */
 final class GatedConnection extends AbstractActorWithTimers {
     /** The idle time of an HTTP connection is counted in ticks, so that a pause of this process, however long, counts as one tick. */
@@ -26,6 +30,9 @@ final class GatedConnection extends AbstractActorWithTimers {
     private final Tcp.Connected addresses;
     private final PortGate gate;
     private int idleTicks;
+
+    /** The acknowledgement of the write that the socket has not accepted yet. A stream has one at a time. */
+    private Tcp.@Nullable Event awaitedAck;
 
     /** Bytes received before the stream requested data. */
     private ByteString held = ByteString.emptyByteString();
@@ -81,7 +88,7 @@ final class GatedConnection extends AbstractActorWithTimers {
         }
         return receiveBuilder()
                 .matchEquals(Timer.IDLE, tick -> {
-                    idleTicks = gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
+                    idleTicks = awaitedAck != null || gate.isHeld(addresses.remoteAddress()) ? 0 : idleTicks + 1;
                     if (idleTicks > IDLE_TICKS) {
                         stop();
                     }
@@ -91,9 +98,16 @@ final class GatedConnection extends AbstractActorWithTimers {
                     stream.tell(new Tcp.Received(held), getSelf());
                     held = ByteString.emptyByteString();
                 })
+                .match(Tcp.Write.class, Tcp.Write::wantsAck, write -> {
+                    awaitedAck = write.ack();
+                    socket.tell(write, getSelf());
+                })
                 .match(Tcp.Command.class, command -> socket.tell(command, getSelf()))
                 .matchAny(event -> {
                     idleTicks = 0;
+                    if (event.equals(awaitedAck)) {
+                        awaitedAck = null;
+                    }
                     stream.tell(event, getSelf());
                 })
                 .build();

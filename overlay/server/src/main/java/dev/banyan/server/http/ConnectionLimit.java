@@ -24,11 +24,17 @@ final class ConnectionLimit {
     private final Map<Channel, Long> idleSinceNanos = new LinkedHashMap<>();
 
     private int openCount;
+    private volatile boolean isFull;
     private boolean isCheckScheduled;
 
     ConnectionLimit(int max, EventLoop loop) {
         this.max = max;
         this.loop = loop;
+    }
+
+    /** Any thread. */
+    boolean isFull() {
+        return isFull;
     }
 
     void addListener(Channel listener) {
@@ -58,6 +64,7 @@ final class ConnectionLimit {
     @SuppressWarnings("FutureReturnValueIgnored") // closed() follows the close, and the check cannot fail
     private void enforce() {
         boolean hasRoom = openCount < max;
+        isFull = !hasRoom;
         listeners.forEach(listener -> listener.config().setAutoRead(hasRoom));
         if (hasRoom) {
             return;

@@ -143,7 +143,12 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         }
         incoming = null;
         request.setDecoderResult(message.decoderResult());
-        HttpExchange exchange = new HttpExchange(channel, request, bodies.take(), limits.writeTimeout());
+        HttpExchange exchange = new HttpExchange(
+                channel,
+                request,
+                bodies.take(),
+                limits.writeTimeout(),
+                () -> workers.hasWaiting() || connections.isFull());
         if (task == null) {
             dispatch(exchange);
         } else if (pipelined.size() < PIPELINED_MAX) {

@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
 import java.util.regex.Pattern;
 
 /** One request and its response. Writes block while the client does not read. Used by the handler's thread only. */
@@ -43,10 +44,14 @@ public final class HttpExchange implements Exchange {
     /** Clients send these characters as they are, but {@link URI} rejects or misreads them. It accepts brackets in a query. */
     private static final Pattern UNESCAPED = Pattern.compile("[\"<>\\\\^`{|}\\x80-\\xff]");
 
+    /** How often a write that has timed out checks whether its thread or connection is needed. */
+    private static final Duration FULL_CHECK = Duration.ofSeconds(1);
+
     private final Channel channel;
     private final HttpRequest request;
     private final Optional<byte[]> requestBody;
     private final Duration writeTimeout;
+    private final BooleanSupplier isServerFull;
     private final HttpResponse response = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
     private final CompletableFuture<Void> disconnected = new CompletableFuture<>();
     private final ChannelFutureListener onClose = closed -> disconnected.complete(null);
@@ -58,11 +63,17 @@ public final class HttpExchange implements Exchange {
     private boolean endsWithConnection;
     private long remainingBytes;
 
-    HttpExchange(Channel channel, HttpRequest request, Optional<byte[]> requestBody, Duration writeTimeout) {
+    HttpExchange(
+            Channel channel,
+            HttpRequest request,
+            Optional<byte[]> requestBody,
+            Duration writeTimeout,
+            BooleanSupplier isServerFull) {
         this.channel = channel;
         this.request = request;
         this.requestBody = requestBody;
         this.writeTimeout = writeTimeout;
+        this.isServerFull = isServerFull;
         this.keepAlive = HttpUtil.isKeepAlive(request) && isHttp11();
         channel.closeFuture().addListener(onClose);
     }
@@ -211,8 +222,13 @@ public final class HttpExchange implements Exchange {
             throw new IOException("the client has disconnected");
         }
         ChannelFuture written = channel.writeAndFlush(part);
-        if (!written.awaitUninterruptibly(writeTimeout.toMillis())) {
-            throw new IOException("the client has not read for " + writeTimeout.toSeconds() + " s");
+        Duration wait = writeTimeout;
+        while (!written.awaitUninterruptibly(wait.toMillis())) {
+            if (isServerFull.getAsBoolean()) {
+                throw new IOException(
+                        "the client has not read for " + writeTimeout.toSeconds() + " s, and others are waiting");
+            }
+            wait = FULL_CHECK;
         }
         if (!written.isSuccess()) {
             throw new IOException("the client has disconnected", written.cause());

@@ -46,6 +46,10 @@ final class Workers {
         waiting.remove(task);
     }
 
+    synchronized boolean hasWaiting() {
+        return !waiting.isEmpty();
+    }
+
     /** Starts no further task, and interrupts none. */
     void shutdown() {
         threads.shutdown();

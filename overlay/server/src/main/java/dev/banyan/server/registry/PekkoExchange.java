@@ -49,7 +49,10 @@ final class PekkoExchange implements Exchange {
     private @Nullable SourceQueueWithComplete<ByteString> parts;
     private long remainingBytes;
 
-    /** @param stallTimeout how long the client may send or read nothing */
+    /** False while no connection takes the body of the response, whose end would then go unnoticed. */
+    private volatile boolean isSending;
+
+    /** @param stallTimeout how long the client may send nothing */
     PekkoExchange(HttpRequest request, Materializer materializer, Duration stallTimeout) {
         this.request = request;
         this.materializer = materializer;
@@ -107,7 +110,13 @@ final class PekkoExchange implements Exchange {
                     .preMaterialize(materializer);
             parts = stream.first();
             remainingBytes = bodyBytes;
-            commit(status, HttpEntities.create(contentType(), bodyBytes, stream.second()));
+            commit(
+                    status,
+                    HttpEntities.create(
+                            contentType(), bodyBytes, stream.second().mapMaterializedValue(unused -> {
+                                isSending = true;
+                                return unused;
+                            })));
         }
     }
 
@@ -139,18 +148,29 @@ final class PekkoExchange implements Exchange {
             return;
         }
         try {
-            QueueOfferResult result = parts.offer(ByteString.fromArray(bytes, 0, length))
-                    .toCompletableFuture()
-                    .get(stallTimeout.toMillis(), TimeUnit.MILLISECONDS);
+            QueueOfferResult result =
+                    await(parts.offer(ByteString.fromArray(bytes, 0, length)).toCompletableFuture());
             if (!result.isEnqueued()) {
                 throw new IOException("the client has disconnected");
             }
             remainingBytes -= length;
         } catch (ExecutionException | TimeoutException e) {
-            throw new IOException("the client has disconnected or stopped reading", e);
+            throw new IOException("the client has disconnected", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
+        }
+    }
+
+    private QueueOfferResult await(CompletableFuture<QueueOfferResult> offer)
+            throws ExecutionException, InterruptedException, TimeoutException {
+        try {
+            return offer.get(stallTimeout.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+            if (!isSending) {
+                throw e;
+            }
+            return offer.get();
         }
     }
 

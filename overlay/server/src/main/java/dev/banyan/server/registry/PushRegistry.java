@@ -19,7 +19,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.apache.pekko.http.javadsl.model.ContentTypes;
 import org.apache.pekko.http.javadsl.model.HttpMethod;
@@ -33,7 +32,7 @@ import org.slf4j.LoggerFactory;
 
 /** The routes of the OCI distribution API on the remote port. It lives as long as the node. Thread-safe. */
 public final class PushRegistry implements AutoCloseable {
-    /** A request ends if its client sends or reads nothing for this long. */
+    /** A request ends if its client sends nothing for this long. */
     static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(30);
@@ -119,7 +118,7 @@ public final class PushRegistry implements AutoCloseable {
             VisibleContent content = new VisibleContent(commands, staging, caller, repository(request));
             RegistryCall call =
                     new RegistryCall(exchange, exchange.body(), content, request.variable(Rule.NAME), reference);
-            CompletableFuture<Void> end = new CompletableFuture<>();
+
             boolean isAdmitted = threads.tryRun(caller.grant().name(), () -> {
                 try {
                     handle(call, handler);
@@ -127,13 +126,12 @@ public final class PushRegistry implements AutoCloseable {
                     LOG.debug("cannot respond to {}", exchange.uri().getPath(), e);
                 } finally {
                     exchange.finish();
-                    end.complete(null);
                 }
             });
             if (!isAdmitted) {
                 return Directives.complete(tooManyRequests());
             }
-            request.hold(end);
+
             return Directives.completeWithFuture(exchange.response());
         });
     }

@@ -180,10 +180,10 @@ class HttpServerTest {
     }
 
     @Test
-    void aClientThatDoesNotReadHoldsBackTheHandlerAndIsDropped() throws IOException {
+    void aClientThatDoesNotReadHoldsBackTheHandlerAndIsDroppedOnlyForAnother() throws IOException {
         int megabytes = 256;
         CompletableFuture<Integer> written = new CompletableFuture<>();
-        start(new HttpLimits(16, 4, 1024, LONG, LONG, SHORT), exchange -> {
+        start(new HttpLimits(16, 1, 1024, LONG, LONG, SHORT), exchange -> {
             exchange.respond(200, HttpExchange.UNKNOWN_LENGTH);
             byte[] megabyte = new byte[1 << 20];
             int count = 0;
@@ -195,6 +195,8 @@ class HttpServerTest {
                 written.complete(count);
             }
         });
+        send(LAST);
+        await().during(SHORT.multipliedBy(3)).until(() -> !written.isDone());
         send(LAST);
         assertThat(written).succeedsWithin(SOON).matches(count -> count < megabytes / 4);
     }

@@ -38,9 +38,6 @@ public interface RemoteRequest {
      */
     void require(Verb verb, String name);
 
-    /** Lets the connection be silent until the stage completes, as while the node works on a response. */
-    void hold(CompletionStage<?> end);
-
     /** Takes the result for the audit log from this stage, for work that outlasts the status of the response. A WebSocket must call this. */
     void resultFrom(CompletionStage<?> work);
 

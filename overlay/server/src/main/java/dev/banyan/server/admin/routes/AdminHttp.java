@@ -1,11 +1,14 @@
 package dev.banyan.server.admin.routes;
 
+import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.server.admin.AdminSettings;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLEngine;
 import org.apache.pekko.Done;
@@ -14,12 +17,14 @@ import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.impl.engine.server.GracefulTerminatorStage;
 import org.apache.pekko.http.impl.engine.server.MasterServerTerminator;
 import org.apache.pekko.http.impl.engine.server.ServerTerminator;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
 import org.apache.pekko.http.scaladsl.Http;
 import org.apache.pekko.http.scaladsl.HttpExt;
 import org.apache.pekko.http.scaladsl.model.HttpRequest;
 import org.apache.pekko.http.scaladsl.model.HttpResponse;
 import org.apache.pekko.http.scaladsl.settings.ServerSettings;
 import org.apache.pekko.japi.Pair;
+import org.apache.pekko.japi.function.Function;
 import org.apache.pekko.stream.Attributes;
 import org.apache.pekko.stream.TLSClosing;
 import org.apache.pekko.stream.TLSProtocol.SessionBytes;
@@ -50,16 +55,23 @@ final class AdminHttp {
     private final ActorSystem<?> system;
     private final ServerSettings settings;
     private final PortRoutes routes;
+    private final PortGate gate;
+    private final Duration pingInterval;
     private final BidiFlow<SslTlsOutbound, ByteString, ByteString, SslTlsInbound, NotUsed> transport;
     private final ConnectionLog log;
     private final MasterServerTerminator terminators;
-    private final Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler;
+    private final Function<HttpRequest, CompletionStage<HttpResponse>> respond;
 
     /** Lets a failure reach the handler before the cancellation that it causes. */
     private final Attributes delayedCancellation;
 
     /** @param tls creates the engine of each connection; empty for plain HTTP */
-    AdminHttp(ActorSystem<?> system, AdminSettings admin, PortRoutes routes, Optional<Supplier<SSLEngine>> tls) {
+    AdminHttp(
+            ActorSystem<?> system,
+            AdminSettings admin,
+            PortRoutes routes,
+            PortGate gate,
+            Optional<Supplier<SSLEngine>> tls) {
         this.transport =
                 tls.map(engines -> TLS.create(engines, TLSClosing.eagerClose())).orElse(PLAIN_TEXT);
         this.system = system;
@@ -68,17 +80,27 @@ final class AdminHttp {
                         // The routes of the remote port must know HEAD, so that they do not read a blob for it.
                         .withTransparentHeadRequests(tls.isEmpty());
         this.routes = routes;
+        this.gate = gate;
+        this.pingInterval = HttpSettings.keepAlive(admin);
         this.log = new ConnectionLog(system.classicSystem());
         this.terminators = new MasterServerTerminator(log);
         this.delayedCancellation =
                 Attributes.apply(new Attributes.CancellationStrategy(Attributes.cancellationStrategyAfterDelay(
                         settings.streamCancellationDelay(), Attributes.cancellationStrategyFailStage())));
-        var respond = routes.sealed().handler(system);
-        this.handler = Flow.<HttpRequest>create()
+        var sealed = routes.sealed().handler(system);
+        this.respond = request -> sealed.apply(request).thenApply(HttpResponse.class::cast);
+    }
+
+    /** A client that waits for its response is not idle. Routes limit the time for a request's body. */
+    private Flow<HttpRequest, HttpResponse, Pair<CompletionStage<Done>, ServerTerminator>> handler(
+            InetSocketAddress peer) {
+        return Flow.<HttpRequest>create()
                 .watchTermination(Keep.right())
-                .mapAsync(
-                        settings.pipeliningLimit(),
-                        request -> respond.apply(request).thenApply(HttpResponse.class::cast))
+                .mapAsync(settings.pipeliningLimit(), request -> {
+                    CompletionStage<HttpResponse> response = respond.apply(request);
+                    gate.hold(peer, response);
+                    return response;
+                })
                 .watchTermination((requests, responses) -> requests.thenCompose(done -> responses))
                 .joinMat(
                         GracefulTerminatorStage.apply(system.classicSystem(), settings)
@@ -92,8 +114,27 @@ final class AdminHttp {
                         Http.get(system))
                 .serverLayer(settings, Option.apply(connection.remoteAddress()), log, transport != PLAIN_TEXT)
                 .asJava();
-        return handler.join(protocol.atop(transport))
+        CompletableFuture<Done> upgraded = new CompletableFuture<>();
+        BidiFlow<SslTlsOutbound, SslTlsOutbound, SslTlsInbound, SslTlsInbound, NotUsed> pings =
+                BidiFlow.fromFlows(new WebSocketPings(upgraded::isDone, pingInterval), Flow.<SslTlsInbound>create());
+        AtomicReference<HttpRequest> current = new AtomicReference<>();
+        BidiFlow<HttpResponse, HttpResponse, HttpRequest, HttpRequest, NotUsed> exchanges = BidiFlow.fromFunctions(
+                response -> {
+                    if (response.status().equals(StatusCodes.SWITCHING_PROTOCOLS)) {
+                        upgraded.complete(Done.getInstance());
+                    }
+                    HttpRequest request = current.get();
+                    return request == null ? response : (HttpResponse) routes.finished(request, response);
+                },
+                request -> {
+                    current.set(request);
+                    return request;
+                });
+        return handler(connection.remoteAddress())
+                .join(exchanges.atop(protocol).atop(pings).atop(transport))
                 .watchTermination((running, closed) -> {
+                    // A WebSocket may be silent for hours, as while its client reads a pipe.
+                    var unused = upgraded.thenRun(() -> gate.hold(connection.remoteAddress(), closed));
                     terminators.registerConnection(running.second(), system.executionContext());
                     closed.whenComplete((done, failure) -> terminators.removeConnection(running.second()));
                     return running.first();

@@ -34,7 +34,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -283,8 +282,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
         return concat(
                 path(
                         segment("v1").slash("images").slash("push"),
-                        () -> get(() -> parameters(
-                                ImageRoutes.PARAMETERS, values -> withHold(hold -> images.push(values, hold))))),
+                        () -> get(() -> parameters(ImageRoutes.PARAMETERS, images::push))),
                 path(
                         segment("v1").slash("images").slash("remove"),
                         () -> post(() -> withoutParameters(() -> body(images::remove)))),
@@ -344,20 +342,8 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
     private Route postMessages(HttpRequest request, TopicAccess access, String topic, boolean batch) {
         return post(() -> parameters(
                 PublishTarget.PARAMETERS,
-                values -> publishing.post(
-                        request,
-                        access,
-                        PublishTarget.of(topic, new QueryParameters(values)),
-                        batch,
-                        response -> hold(request, response))));
-    }
-
-    private void hold(HttpRequest request, CompletionStage<?> response) {
-        peer(request).ifPresent(peer -> gate.hold(peer, response));
-    }
-
-    private Route withHold(Function<Consumer<CompletionStage<?>>, Route> route) {
-        return extractRequest(request -> route.apply(end -> hold(request, end)));
+                values ->
+                        publishing.post(request, access, PublishTarget.of(topic, new QueryParameters(values)), batch)));
     }
 
     private Route publisherSocket() {
@@ -365,8 +351,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                 segment("v1").slash("topics").slash(segment()).slash("publish"),
                 topic -> get(() -> parameters(
                         PublishTarget.PARAMETERS,
-                        values -> withHold(hold ->
-                                publishing.socket(PublishTarget.of(topic, new QueryParameters(values)), hold)))));
+                        values -> publishing.socket(PublishTarget.of(topic, new QueryParameters(values))))));
     }
 
     private Route commands() {
@@ -377,13 +362,11 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
                                 post(() -> withoutParameters(() -> body(this::send))),
                                 get(() -> parameters(
                                         List.of(SendRoutes.NAME, SendRoutes.LIMIT, SendRoutes.TO, RequestValues.WHERE),
-                                        values -> withHold(hold -> sending.content(values, hold)))))),
+                                        sending::content)))),
                 path(
                         segment("v1").slash("releases").slash(segment()).slash("rollback"),
                         name -> post(() -> withoutParameters(() -> body(bytes -> rollback(name, bytes))))),
-                path(
-                        segment("v1").slash("fetch"),
-                        () -> post(() -> withoutParameters(() -> body(bytes -> fetching.content(bytes, this::hold))))),
+                path(segment("v1").slash("fetch"), () -> post(() -> withoutParameters(() -> body(fetching::content)))),
                 path(
                         segment("v1").slash("preload"),
                         () -> post(() -> withoutParameters(() -> body(fetching::preload)))),

@@ -162,6 +162,7 @@ public final class AdminServer {
                                 backend,
                                 new HostRule(settings.host(), address),
                                 gate),
+                        gate,
                         Optional.empty()));
     }
 
@@ -180,6 +181,7 @@ public final class AdminServer {
                         system,
                         admin,
                         new RemoteRoutes(system, admin, remote, backend, gate),
+                        gate,
                         Optional.of(remote.tls()::newEngine)));
     }
 

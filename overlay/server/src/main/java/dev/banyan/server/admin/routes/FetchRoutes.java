@@ -23,7 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiConsumer;
 import java.util.regex.Pattern;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -42,7 +41,7 @@ import org.apache.pekko.stream.javadsl.Source;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Streams downloads to the client. A stalled download is closed like any idle connection; the client then resumes it.
+ * Streams downloads to the client. A download whose source stalls is closed like any idle connection; the client then resumes it.
  */
 final class FetchRoutes extends AllDirectives {
     /** Below this size, sending the bytes is as fast as having the client find them in the cache. */
@@ -63,12 +62,8 @@ final class FetchRoutes extends AllDirectives {
         this.deferred = deferred;
     }
 
-    /**
-     * Responds once the first bytes have arrived, so that an earlier failure gets a proper status.
-     *
-     * @param hold keeps the connection of a request open until the stage completes
-     */
-    Route content(byte[] body, BiConsumer<HttpRequest, CompletionStage<?>> hold) {
+    /** Responds once the first bytes have arrived, so that an earlier failure gets a proper status. */
+    Route content(byte[] body) {
         FetchRequest request = RequestReader.read(body, FetchRequest.class);
         long position = request.offset();
         FetchOptions options = request.options();
@@ -82,10 +77,6 @@ final class FetchRoutes extends AllDirectives {
                     request,
                     () -> backend.transfers().fetch(uri, options, output),
                     content -> afterFirstBytes(content, position, http));
-            // A client with an ID expects the close, and repeats its request. Any other would get no response.
-            if (id.isEmpty()) {
-                hold.accept(http, response);
-            }
             return completeWithFuture(response.exceptionally(FetchRoutes::errorResponse));
         })));
     }

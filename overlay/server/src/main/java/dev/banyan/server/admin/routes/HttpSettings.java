@@ -33,7 +33,8 @@ final class HttpSettings {
                         // The PortGate closes idle connections. Pekko would count a pause of this process as idle time.
                         "infinite",
                         "websocket.periodic-keep-alive-max-idle",
-                        millis(keepAlive(settings)),
+                        // WebSocketPings sends them.
+                        "infinite",
                         "parsing.max-content-length",
                         settings.requestLimitBytes(),
                         "parsing.error-handler",
@@ -61,7 +62,7 @@ final class HttpSettings {
         return 2 * settings.subscriberLimit() + PublishRoutes.REQUESTS_MAX;
     }
 
-    /** Longest time for which a connection may be silent, or an unauthenticated one go without a complete request. */
+    /** Longest time for which a connection may be idle, or an unauthenticated one go without a complete request. */
     static Duration idleTimeout(AdminSettings settings) {
         return settings.requestTimeout().plus(IDLE_TIME);
     }

@@ -49,15 +49,12 @@ final class ImageRoutes extends AllDirectives {
         this.streams = streams;
     }
 
-    Route push(Map<String, List<String>> parameters, Consumer<CompletionStage<?>> hold) {
-        return push(backend.images().upload(request(new QueryParameters(parameters))), UnaryOperator.identity(), hold);
+    Route push(Map<String, List<String>> parameters) {
+        return push(backend.images().upload(request(new QueryParameters(parameters))), UnaryOperator.identity());
     }
 
     /** @param wrapper applied to the flow from the parts of the archive to the result */
-    Route push(
-            ImageBackend.Upload upload,
-            UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper,
-            Consumer<CompletionStage<?>> hold) {
+    Route push(ImageBackend.Upload upload, UnaryOperator<Flow<ByteString, PushReport, NotUsed>> wrapper) {
         Flow<ByteString, PushReport, NotUsed> pushing = Flow.<ByteString>create()
                 .foldAsync(
                         upload,
@@ -73,7 +70,7 @@ final class ImageRoutes extends AllDirectives {
                     ended.whenCompleteAsync((done, failure) -> upload.close(), blocking);
                     return streams.counted(value, ended);
                 });
-        return streams.ifBelowLimit(() -> handleWebSocketMessages(OpenStreams.keptOpen(flow, hold)));
+        return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
     }
 
     static ImageRequest request(QueryParameters given) {

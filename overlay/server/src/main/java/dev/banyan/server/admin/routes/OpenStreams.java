@@ -13,7 +13,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -92,20 +91,6 @@ final class OpenStreams extends AllDirectives {
             open.decrementAndGet();
         });
         return materialized;
-    }
-
-    /**
-     * Exempts a WebSocket from the idle timeout while it runs. Pekko sends keep-alive pings only while it reads, so a connection is
-     * silent under back-pressure.
-     *
-     * @param hold keeps the connection open until the given stage completes
-     */
-    static Flow<Message, Message, NotUsed> keptOpen(
-            Flow<Message, Message, NotUsed> socket, Consumer<CompletionStage<?>> hold) {
-        return socket.watchTermination((value, end) -> {
-            hold.accept(end);
-            return value;
-        });
     }
 
     /**

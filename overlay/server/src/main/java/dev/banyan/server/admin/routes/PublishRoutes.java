@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -69,17 +68,8 @@ final class PublishRoutes extends AllDirectives {
         this.gateway = gateway;
     }
 
-    /**
-     * Publishes the body of a request, and responds with the receipt.
-     *
-     * @param hold keeps the silent connection open until a stage completes
-     */
-    Route post(
-            HttpRequest request,
-            TopicAccess access,
-            PublishTarget target,
-            boolean batch,
-            Consumer<CompletionStage<?>> hold) {
+    /** Publishes the body of a request, and responds with the receipt. */
+    Route post(HttpRequest request, TopicAccess access, PublishTarget target, boolean batch) {
         access.checkPublish(target.topic());
         int max = backend.messageBytesMax();
         long bytes = request.entity().getContentLengthOption().orElse(max);
@@ -97,7 +87,6 @@ final class PublishRoutes extends AllDirectives {
                             body -> publishOnce(request, access, target, batch, body.getData()),
                             system.executionContext())
                     .whenComplete((done, failure) -> release(access, bytes));
-            hold.accept(response);
             return onSuccess(response, this::complete);
         });
     }
@@ -176,7 +165,7 @@ final class PublishRoutes extends AllDirectives {
     }
 
     /** Publishes each binary message of a WebSocket until the end marker. */
-    Route socket(PublishTarget target, Consumer<CompletionStage<?>> hold) {
+    Route socket(PublishTarget target) {
         Flow<byte[], Receipt, NotUsed> publisher =
                 backend.publish(target.topic(), target.options(), target.requirement());
         AtomicLong published = new AtomicLong();
@@ -196,7 +185,7 @@ final class PublishRoutes extends AllDirectives {
                 .recover(OpenStreams.failed(PublishReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);
-        return streams.ifBelowLimit(() -> handleWebSocketMessages(OpenStreams.keptOpen(flow, hold)));
+        return streams.ifBelowLimit(() -> handleWebSocketMessages(flow));
     }
 
     private static Flow<Receipt, PublishReport, NotUsed> reports(int copies) {

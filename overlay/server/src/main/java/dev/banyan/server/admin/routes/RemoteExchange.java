@@ -3,7 +3,6 @@ package dev.banyan.server.admin.routes;
 import dev.banyan.overlay.DeploymentBusyException;
 import dev.banyan.overlay.DeploymentPlan;
 import dev.banyan.overlay.Requester;
-import dev.banyan.overlay.admission.PortGate;
 import dev.banyan.server.access.AuditEntry;
 import dev.banyan.server.access.AuditLog;
 import dev.banyan.server.access.Caller;
@@ -41,7 +40,7 @@ final class RemoteExchange implements RemoteRequest {
     private final HttpRequest http;
     private final RemoteRoute route;
     private final Map<String, String> variables;
-    private final PortGate gate;
+
     private final RemoteGateway remote;
     private volatile @Nullable Caller caller;
     private volatile byte[] body = {};
@@ -51,12 +50,11 @@ final class RemoteExchange implements RemoteRequest {
     private boolean hasLaterResult;
     private boolean isRecorded;
 
-    RemoteExchange(
-            HttpRequest http, RemoteRoute route, Map<String, String> variables, PortGate gate, RemoteGateway remote) {
+    RemoteExchange(HttpRequest http, RemoteRoute route, Map<String, String> variables, RemoteGateway remote) {
         this.http = http;
         this.route = route;
         this.variables = variables;
-        this.gate = gate;
+
         this.remote = remote;
     }
 
@@ -124,11 +122,6 @@ final class RemoteExchange implements RemoteRequest {
                                 () -> meaning.apply(new String(body, StandardCharsets.UTF_8))))
                 .orElse("");
         return new Requester(client.subject(), client.job(), key, client.limit());
-    }
-
-    @Override
-    public void hold(CompletionStage<?> end) {
-        AdminRoutes.peer(http).ifPresent(peer -> gate.hold(peer, end));
     }
 
     @Override

@@ -78,8 +78,7 @@ final class RemoteImages extends AllDirectives {
                                 given.targeting(selector),
                                 uploadBytesMax,
                                 repository -> request.require(Verb.PUSH, repository)),
-                upload -> RemoteWork.supervised(request, uploadBytesMax, upload),
-                request::hold);
+                upload -> RemoteWork.supervised(request, uploadBytesMax, upload));
     }
 
     /** Refuses a removal that would be partial, because it names pushes outside the grant too. */

@@ -65,7 +65,7 @@ final class RemoteLogins extends AllDirectives {
                                 ? CompletableFuture.completedStage(Responses.error(
                                         StatusCodes.SERVICE_UNAVAILABLE, String.valueOf(down.getMessage())))
                                 : CompletableFuture.failedStage(failure));
-        request.hold(response);
+
         return withoutRequestTimeout(() -> completeWithFuture(response));
     }
 

@@ -119,10 +119,10 @@ final class RemoteRoutes extends AllDirectives implements PortRoutes {
             Optional<Map<String, String>> variables =
                     route.serves(http.method()) ? route.match(path) : Optional.empty();
             if (variables.isPresent()) {
-                return new RemoteExchange(http, route, variables.get(), gate, remote);
+                return new RemoteExchange(http, route, variables.get(), remote);
             }
         }
-        return new RemoteExchange(http, unknown, Map.of(), gate, remote);
+        return new RemoteExchange(http, unknown, Map.of(), remote);
     }
 
     private Route admit(RemoteExchange exchange) {

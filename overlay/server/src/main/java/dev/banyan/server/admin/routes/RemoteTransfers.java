@@ -64,14 +64,12 @@ final class RemoteTransfers extends AllDirectives {
 
     Route send(RemoteRequest request) {
         SendOptions options = bounded(request.caller(), SendRoutes.options(request.parameters()));
-        return sending.socket(
-                RemoteWork.supervised(
-                        request,
-                        uploadBytesMax,
-                        backend.transfers()
-                                .send(SendRoutes.name(request.parameters()), options)
-                                .map(report -> owned(request, report))),
-                request::hold);
+        return sending.socket(RemoteWork.supervised(
+                request,
+                uploadBytesMax,
+                backend.transfers()
+                        .send(SendRoutes.name(request.parameters()), options)
+                        .map(report -> owned(request, report))));
     }
 
     private static SendReport owned(RemoteRequest request, SendReport report) {

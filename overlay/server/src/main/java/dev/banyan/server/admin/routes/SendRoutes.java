@@ -10,8 +10,6 @@ import dev.banyan.server.admin.request.RequestValues;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletionStage;
-import java.util.function.Consumer;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.ws.Message;
 import org.apache.pekko.http.javadsl.model.ws.TextMessage;
@@ -21,8 +19,8 @@ import org.apache.pekko.stream.javadsl.Flow;
 import org.apache.pekko.util.ByteString;
 
 /**
- * Accepts uploads over a WebSocket, so that the node needs no access to the file. A request body would not work: idle
- * connections are closed, and piped input can pause for hours.
+ * Accepts uploads over a WebSocket, so that the node needs no access to the file. A request body would not work: it must
+ * arrive in limited time, and piped input can pause for hours.
  */
 final class SendRoutes extends AllDirectives {
     static final String NAME = "name";
@@ -40,8 +38,8 @@ final class SendRoutes extends AllDirectives {
     }
 
     /** Sends the concatenated binary messages as a file. */
-    Route content(Map<String, List<String>> parameters, Consumer<CompletionStage<?>> hold) {
-        return socket(backend.transfers().send(name(parameters), options(parameters)), hold);
+    Route content(Map<String, List<String>> parameters) {
+        return socket(backend.transfers().send(name(parameters), options(parameters)));
     }
 
     static String name(Map<String, List<String>> parameters) {
@@ -66,17 +64,17 @@ final class SendRoutes extends AllDirectives {
     }
 
     /** Upgrades to a WebSocket whose messages are the input of a transfer. */
-    Route socket(Flow<ByteString, SendReport, NotUsed> transfer, Consumer<CompletionStage<?>> hold) {
+    Route socket(Flow<ByteString, SendReport, NotUsed> transfer) {
         Flow<Message, Message, NotUsed> flow = streams.wholeMessages(SendRoutes::checked)
                 .via(transfer)
                 .map(UploadReport::sent)
                 .recover(OpenStreams.failed(UploadReport::error))
                 .<Message>map(report -> TextMessage.create(new String(Responses.bytes(report), StandardCharsets.UTF_8)))
                 .watchTermination(streams::counted);
-        Flow<Message, Message, NotUsed> socket = OpenStreams.keptOpen(flow, hold);
+
         return streams.ifBelowLimit(() -> extractOfferedWsProtocols(offered -> offered.contains(SessionKey.PROTOCOL)
-                ? handleWebSocketMessagesForProtocol(socket, SessionKey.PROTOCOL)
-                : handleWebSocketMessages(socket)));
+                ? handleWebSocketMessagesForProtocol(flow, SessionKey.PROTOCOL)
+                : handleWebSocketMessages(flow)));
     }
 
     static ByteString checked(ByteString part) {

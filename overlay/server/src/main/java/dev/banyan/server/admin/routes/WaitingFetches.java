@@ -9,7 +9,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Fetches that wait for their first byte. The server closes the idle connection meanwhile, and the client repeats its request. Joining the
+ * Fetches that wait for their first byte. A client that loses its connection meanwhile repeats its request. Joining the
  * first one keeps a slow origin from starting over each time. Any thread.
  */
 final class WaitingFetches {

@@ -1,6 +1,7 @@
 package dev.banyan.server.admin.routes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.banyan.overlay.OverlayException;
@@ -12,6 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -123,6 +125,28 @@ class AdminSendTest {
 
             assertThat(ear.all()).singleElement().asString().contains("sent");
             assertThat(impatient.backend.calls).containsExactly("send " + "x".repeat(100) + " as slow at 0");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aClientThatDiesUnderBackPressureFreesItsStream() throws Exception {
+        try (AdminNode narrow =
+                new AdminNode(new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
+            narrow.backend.backPressure = Duration.ofHours(1);
+            WebSocket socket = narrow.socket("/v1/send?name=blocked", narrow.token.digits(), new RecordingListener());
+            assertThatThrownBy(() -> {
+                        for (int i = 0; i < 256; i++) {
+                            socket.sendBinary(ByteBuffer.allocate(1 << 19), true)
+                                    .get(1, TimeUnit.SECONDS);
+                        }
+                    })
+                    .isInstanceOf(TimeoutException.class);
+            assertThat(narrow.get("/v1/send?name=next").statusCode()).isEqualTo(503);
+
+            socket.abort();
+
+            await().until(() -> narrow.get("/v1/send?name=next").statusCode() != 503);
         }
     }
 

@@ -285,7 +285,7 @@ class AdminTopicsTest {
     }
 
     @Test
-    void aClientThatStopsReadingIsDisconnected() throws Exception {
+    void aClientMayStopReadingForLongerThanTheIdleTimeAndItsCloseIsNoticed() throws Exception {
         try (AdminNode impatient =
                 new AdminNode(new AdminSettings("127.0.0.1", 0, AdminNode.REQUEST_LIMIT, Duration.ofSeconds(2), 1))) {
             CompletableFuture<Done> ended = new CompletableFuture<>();
@@ -296,8 +296,9 @@ class AdminTopicsTest {
                     });
 
             Stream<String> unread = impatient.open("/v1/topics/news/messages").body();
-            assertThat(ended).succeedsWithin(SOON);
+            await().during(Duration.ofSeconds(6)).until(() -> !ended.isDone());
             unread.close();
+            assertThat(ended).succeedsWithin(SOON);
         }
     }
 
