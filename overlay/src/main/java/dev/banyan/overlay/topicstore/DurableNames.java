@@ -141,6 +141,10 @@ final class DurableNames {
 
     void release(String name, CompletableFuture<Void> saved) {
         inUse.remove(name);
+        flush(name, saved);
+    }
+
+    void flush(String name, CompletableFuture<Void> saved) {
         ReadPosition position = positions.get(name);
         if (position == null) {
             afterWrites(() -> saved.complete(null));

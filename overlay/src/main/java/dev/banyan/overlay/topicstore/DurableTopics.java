@@ -161,6 +161,11 @@ public final class DurableTopics implements PacketListener {
         return service.get().purges();
     }
 
+    /** Saves the position of a durable name, with all acknowledgements so far. */
+    public CompletionStage<Void> save(String name) {
+        return service.get().save(name);
+    }
+
     /** Deletes a durable name of this node, and returns whether it existed. Fails while it is in use. */
     public CompletionStage<Boolean> delete(String name) {
         return service.get().delete(name);

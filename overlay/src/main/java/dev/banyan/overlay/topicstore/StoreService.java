@@ -301,6 +301,12 @@ final class StoreService {
         return survey.ask(members);
     }
 
+    CompletionStage<Void> save(String name) {
+        CompletableFuture<Void> saved = new CompletableFuture<>();
+        host.loop().execute(() -> names.flush(name, saved));
+        return saved;
+    }
+
     CompletionStage<Boolean> delete(String name) {
         CompletableFuture<Boolean> existed = new CompletableFuture<>();
         host.loop().execute(() -> {

@@ -68,6 +68,9 @@ public interface TopicBackend {
     /** Returns the latest purges, newest first. */
     CompletionStage<List<PurgeResult>> purges();
 
+    /** Saves the position of a durable name, with all acknowledgements so far. */
+    CompletionStage<Void> savePosition(String name);
+
     /** Deletes a durable name of this node, and returns whether it existed. */
     CompletionStage<Boolean> deleteDurableName(String name);
 

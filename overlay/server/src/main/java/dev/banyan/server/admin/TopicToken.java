@@ -10,12 +10,25 @@ import java.util.List;
  * @param publish the topics to which it may publish
  * @param subscribe the topics that it may read
  * @param mayBlock whether its subscriptions may make publishers wait
+ * @param origins the web origins whose pages may use it
  */
 public record TopicToken(
-        String name, AdminToken secret, List<TopicFilter> publish, List<TopicFilter> subscribe, boolean mayBlock) {
+        String name,
+        AdminToken secret,
+        List<TopicFilter> publish,
+        List<TopicFilter> subscribe,
+        boolean mayBlock,
+        List<String> origins) {
     public TopicToken {
         publish = List.copyOf(publish);
         subscribe = List.copyOf(subscribe);
+        origins = List.copyOf(origins);
+    }
+
+    /** Creates a token that is not for web pages. */
+    public TopicToken(
+            String name, AdminToken secret, List<TopicFilter> publish, List<TopicFilter> subscribe, boolean mayBlock) {
+        this(name, secret, publish, subscribe, mayBlock, List.of());
     }
 
     /** Returns whether the token may publish to a topic. */

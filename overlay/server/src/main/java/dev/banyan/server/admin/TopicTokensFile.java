@@ -20,7 +20,12 @@ import java.util.regex.Pattern;
 final class TopicTokensFile {
     private static final int TOKENS_MAX = 1024;
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9_-]{0,31}");
-    private static final Set<String> KEYS = Set.of("token", "publish", "subscribe", "may-block");
+    private static final Set<String> KEYS = Set.of("token", "publish", "subscribe", "may-block", "origins");
+
+    /** As a browser sends it: in lower case, and without a path or a default port. */
+    private static final Pattern ORIGIN = Pattern.compile(
+            "(?!http://.*:80$|https://.*:443$)[a-z][a-z0-9+.-]*://([a-z0-9_.-]+|\\[[0-9a-f:]+])(:[0-9]{1,5})?");
+
     private static final String FORM =
             "must name a file with entries such as shop { token = \"...\", publish = [\"orders.>\"], subscribe = [\"prices.*\"] }; ";
 
@@ -72,9 +77,20 @@ final class TopicTokensFile {
                     AdminToken.of(secret),
                     patterns(entry, "publish"),
                     patterns(entry, "subscribe"),
-                    entry.hasPath("may-block") && entry.getBoolean("may-block")));
+                    entry.hasPath("may-block") && entry.getBoolean("may-block"),
+                    origins(entry)));
         }
         return List.copyOf(tokens);
+    }
+
+    private static List<String> origins(Config entry) {
+        List<String> origins = entry.hasPath("origins") ? entry.getStringList("origins") : List.of();
+        origins.forEach(
+                origin -> require(
+                        ORIGIN.matcher(origin).matches(),
+                        "the origin '" + origin
+                                + "' is invalid; write it like https://shop.example.com, in lower case and without a path or a default port"));
+        return origins;
     }
 
     private static List<TopicFilter> patterns(Config entry, String key) {

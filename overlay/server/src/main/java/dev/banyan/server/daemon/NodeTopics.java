@@ -110,6 +110,11 @@ final class NodeTopics implements TopicBackend {
     }
 
     @Override
+    public CompletionStage<Void> savePosition(String name) {
+        return group.durableTopics().save(name);
+    }
+
+    @Override
     public CompletionStage<Boolean> deleteDurableName(String name) {
         return group.deleteDurableName(name);
     }

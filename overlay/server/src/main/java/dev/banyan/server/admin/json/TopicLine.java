@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param headers the message's headers as text, if it has any
  * @param from number of the first missing message
  * @param to number of the last missing message
- * @param cause SLOW, RELEASED or NO_ROOM for a gap, or INTERRUPTED for an empty one that stands for an unknown loss; CLOSED or LOST for an ended publisher
+ * @param cause SLOW, RELEASED or NO_ROOM for a gap, or INTERRUPTED for an empty one that stands for an unknown loss; CLOSED or LOST for an ended publisher;
+ *     for an error, REFUSED if a repetition would fail too, or REPLACED if another client has taken the durable name
  * @param topic set in a subscription to a pattern
  * @param ack in a durable subscription, the value that acknowledges this line and all earlier ones
  */
@@ -48,12 +49,19 @@ public record TopicLine(
     public static final String REPLAYED = "replayed";
     public static final String INTERRUPTED = "INTERRUPTED";
 
+    public static final String REFUSED = "REFUSED";
+    public static final String REPLACED = "REPLACED";
+
     public static TopicLine ready() {
         return new TopicLine(READY, null, null, null, null, null, null, null, null, null, null, null, null);
     }
 
     public static TopicLine error(String message) {
-        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, null, message, null, null);
+        return error(message, null);
+    }
+
+    public static TopicLine error(String message, @Nullable String cause) {
+        return new TopicLine(ERROR, null, null, null, null, null, null, null, null, cause, message, null, null);
     }
 
     /** The notice is a gap, so that it reaches every client that handles gaps. */

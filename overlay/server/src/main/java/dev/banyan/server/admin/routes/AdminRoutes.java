@@ -63,7 +63,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
     private final HostRule hosts;
     private final PortGate gate;
     private final OpenStreams streams;
-    private final TopicTokens topicTokens;
+    private final BrowserAccess browsers;
     private final PublishRoutes publishing;
     private final SubscribeRoutes subscribing;
     private final SendRoutes sending;
@@ -94,7 +94,7 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
         this.hosts = hosts;
         this.gate = gate;
         this.streams = new OpenStreams(system, settings);
-        this.topicTokens = topics.tokens;
+        this.browsers = new BrowserAccess(topics.tokens);
         this.publishing = new PublishRoutes(system, settings, backend.topics(), streams, topics);
         this.subscribing = new SubscribeRoutes(system, settings, backend.topics(), streams, topics);
         this.sending = new SendRoutes(backend, streams);
@@ -114,10 +114,19 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
     public Route sealed() {
         Route guarded = extractRequest(request -> {
             peer(request).ifPresent(gate::requested);
-            Optional<TopicAccess> application = bearer(request).flatMap(topicTokens::find);
+            Optional<TopicAccess> application = browsers.application(request);
             if (application.isPresent()) {
                 peer(request).ifPresent(this::admitRestricted);
-                return concat(topics(request, application.get()), health(), complete(ErrorResponses.topicsOnly()));
+                return mapRequest(
+                        BrowserAccess::withoutUrlToken,
+                        () -> concat(
+                                topics(request, application.get()), health(), complete(ErrorResponses.topicsOnly())));
+            }
+            Optional<HttpResponse> toBrowser = BrowserAccess.hasUrlToken(request)
+                    ? Optional.of(BrowserAccess.invalidUrlToken())
+                    : browsers.preflight(request);
+            if (toBrowser.isPresent()) {
+                return complete(toBrowser.get());
             }
             // A page that has rebound its name to this address cannot know a token.
             if (hosts.allows(request.getUri().host()) || bearerScope(request).isPresent()) {
@@ -127,8 +136,13 @@ final class AdminRoutes extends AllDirectives implements PortRoutes {
             return hosts.isOpenToNetwork() ? concat(health(), refused) : refused;
         });
         return withRequestTimeoutResponse(
-                request -> ErrorResponses.timeout(request, settings),
+                request -> finished(request, ErrorResponses.timeout(request, settings)),
                 () -> guarded.seal(errors.ofRejections(), errors.ofExceptions()));
+    }
+
+    @Override
+    public HttpResponse finished(HttpRequest request, HttpResponse response) {
+        return browsers.shared(request, Reconnection.retriable(request, response));
     }
 
     @Override

@@ -21,6 +21,8 @@ final class DurableSession {
     /** The stream pauses at this many unacknowledged lines. */
     static final int UNACKNOWLEDGED_MAX = 4096;
 
+    static final String REPLACED = "another client has subscribed with the same durable name";
+
     private static final byte[] NO_VALUE = {};
 
     private final String prefix = Long.toHexString(ThreadLocalRandom.current().nextLong()) + "-";
@@ -71,15 +73,31 @@ final class DurableSession {
         return room.thenApply(done -> numbered);
     }
 
-    /** Records a line and all earlier ones as processed. Returns false if this session has not sent that line. */
+    boolean isSourceOf(String ack) {
+        return ack.startsWith(prefix);
+    }
+
+    synchronized boolean hasSent() {
+        return sent > 0;
+    }
+
+    boolean hasEnded() {
+        return ended.isDone();
+    }
+
+    /** Records a line and all earlier ones as processed, also after the session has ended. Returns false if this session has not sent that line. */
     synchronized boolean acknowledge(String ack) {
-        String digits = ack.startsWith(prefix) ? ack.substring(prefix.length()) : "";
+        String digits = isSourceOf(ack) ? ack.substring(prefix.length()) : "";
         long upTo = digits.matches("[0-9]{1,18}") ? Long.parseLong(digits) : Long.MAX_VALUE;
         if (upTo > (room.isDone() ? sent : sent - 1)) {
             return false;
         }
         while (sent - unacknowledged.size() < upTo) {
-            processed.accept(unacknowledged.remove());
+            Delivery<byte[]> delivery = unacknowledged.remove();
+            // A late acknowledgement of a notice could clear a newer one that the client has not seen.
+            if (!hasEnded() || !delivery.marksInterruption()) {
+                processed.accept(delivery);
+            }
             room.complete(Done.getInstance());
         }
         return true;
@@ -98,7 +116,7 @@ final class DurableSession {
 
     /** Ends the session in favour of a new one, since a broken connection can go unnoticed for long. */
     CompletionStage<Done> replace() {
-        killSwitch.abort(new OverlayException("another client has subscribed with the same durable name"));
+        killSwitch.abort(new OverlayException(REPLACED));
         return ended;
     }
 }

@@ -9,10 +9,8 @@ import dev.banyan.server.admin.request.BadRequestException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
-import java.util.concurrent.ThreadLocalRandom;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.http.javadsl.model.HttpEntities;
-import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 import org.apache.pekko.http.javadsl.model.MediaTypes;
@@ -22,13 +20,10 @@ import org.apache.pekko.util.ByteString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes one subscription as Server-Sent Events. The data of an event is one line of JSON, so no message can alter the framing. Events have no names, so a
+ * Writes one subscription as Server-Sent Events. The data of an event is one line of JSON, so no message can alter the framing. Events other than heartbeats have no names, so a
  * client's one handler also gets the notices of loss.
  */
 final class EventStream {
-
-    /** Clients wait between this and three times as long, so that they do not all reconnect at once. */
-    private static final int RETRY_MILLIS = 1000;
 
     private static final ByteString EVENT_END = ByteString.fromString("\n\n");
 
@@ -39,6 +34,8 @@ final class EventStream {
     private final ListenOptions options;
     private final boolean resumed;
     private final boolean interrupted;
+    private final boolean wasReplaced;
+    private final boolean isEventSource;
 
     /** A position cannot say which last values are still to come, so there are no IDs until all have been sent. */
     private boolean sendsLastValues;
@@ -46,9 +43,8 @@ final class EventStream {
     EventStream(HttpRequest request, ListenOptions requested, long run, Duration retention, Instant lastInterruption) {
         Instant now = Instant.now();
         boolean durable = requested.durableName().isPresent();
-        Optional<ResumePoint> last = request.getHeader("Last-Event-ID")
-                .map(HttpHeader::value)
-                .filter(id -> !id.isEmpty() && !durable)
+        Optional<ResumePoint> last = Reconnection.lastEventId(request, now)
+                .filter(id -> !durable)
                 .map(id -> ResumePoint.parse(id)
                         .orElseThrow(() ->
                                 new BadRequestException("the header Last-Event-ID must be the ID of an event, was "
@@ -58,6 +54,8 @@ final class EventStream {
                         from.options(retention).withSlowPolicy(requested.basic().slowPolicy()))
                 .orElse(requested);
         this.options = durable ? start : start.withCursor();
+        this.wasReplaced = Reconnection.wasReplaced(request);
+        this.isEventSource = Reconnection.isEventSource(request);
         this.resumed = last.isPresent();
         this.interrupted = last.isPresent() && last.get().resume(run, now, retention, lastInterruption);
         this.sendsLastValues = options.startsWithLast();
@@ -87,8 +85,7 @@ final class EventStream {
     }
 
     Source<ByteString, NotUsed> body(Source<SubscriptionEvent, NotUsed> events, Duration keepAlive) {
-        ByteString retry = ByteString.fromString(
-                "retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS) + "\n\n");
+        ByteString retry = Reconnection.retryField();
         ByteString head = interrupted ? retry.concat(encode(SubscriptionEvent.of(TopicLine.interrupted()))) : retry;
         return events.map(Optional::of)
                 .keepAlive(keepAlive, Optional::empty)
@@ -122,20 +119,29 @@ final class EventStream {
         // Some clients adopt an ID before the event is complete, so it follows the data.
         return ByteString.fromString("data: ")
                 .concat(ByteString.fromArrayUnsafe(Responses.bytes(event.line())))
-                .concat(end());
+                .concat(Reconnection.idOf(event.line(), wasReplaced, Instant.now())
+                        .map(EventStream::endWithId)
+                        .orElseGet(this::end));
     }
 
     private ByteString heartbeat() {
         if (point != null) {
             point.tick(Instant.now());
         }
-        return ByteString.fromString(":").concat(end());
+        // Some libraries discard the ID of an event without data. The name keeps this one from their message handler.
+        boolean needsData = isEventSource && point != null && !sendsLastValues;
+        return ByteString.fromString(needsData ? "event: heartbeat\ndata: {\"type\":\"heartbeat\"}" : ":")
+                .concat(end());
     }
 
     private ByteString end() {
         if (point != null) {
             cursors.cursor().ifPresent(point::moveCursor);
         }
-        return point == null || sendsLastValues ? EVENT_END : ByteString.fromString("\nid: " + point.id() + "\n\n");
+        return point == null || sendsLastValues ? EVENT_END : endWithId(point.id());
+    }
+
+    private static ByteString endWithId(String id) {
+        return ByteString.fromString("\nid: " + id + "\n\n");
     }
 }

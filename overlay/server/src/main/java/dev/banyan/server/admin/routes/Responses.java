@@ -3,6 +3,7 @@ package dev.banyan.server.admin.routes;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Map;
 import org.apache.pekko.NotUsed;
@@ -71,6 +72,15 @@ final class Responses {
     /** Builds the response {@code {"error": message}}. */
     static HttpResponse error(StatusCode status, String message) {
         return json(status, Map.of("error", message));
+    }
+
+    /** Returns the message of an {@link #error}. */
+    static String errorIn(ByteString body) {
+        try {
+            return MAPPER.readTree(body.toArray()).path("error").asText();
+        } catch (IOException e) {
+            return body.utf8String();
+        }
     }
 
     /** Converts one of Pekko's plain-text errors to JSON, keeping its headers. */

@@ -20,8 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 import org.apache.pekko.Done;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
@@ -49,6 +49,9 @@ final class SubscribeRoutes extends AllDirectives {
     /** Messages wait this long for the {@code ready} line. A node that is cut off then sends what it has. */
     private static final long READY_WAIT_MILLIS = 500;
 
+    /** The failures that need a change of the request or the configuration. A subscription reports them only as text. */
+    private static final Pattern PERMANENT = Pattern.compile("no node stores it|; choose another name");
+
     private final ActorSystem<?> system;
     private final TopicBackend backend;
     private final OpenStreams adminStreams;
@@ -59,8 +62,7 @@ final class SubscribeRoutes extends AllDirectives {
     /** After a timeout or an early disconnection, the response is never sent. Its subscription must not go on acknowledging messages. */
     private final Attributes cancelIfUnsent;
 
-    /** By durable name; one for each open stream at most. */
-    private final Map<String, DurableSession> sessions = new ConcurrentHashMap<>();
+    private final DurableSessions sessions;
 
     SubscribeRoutes(
             ActorSystem<?> system,
@@ -80,6 +82,7 @@ final class SubscribeRoutes extends AllDirectives {
         this.cancelIfUnsent = ActorAttributes.streamSubscriptionTimeout(
                 settings.requestTimeout(), StreamSubscriptionTimeoutTerminationMode.cancel());
         this.run = gateway.run;
+        this.sessions = gateway.sessions;
     }
 
     /** See {@link OpenStreams#drained}. */
@@ -102,12 +105,12 @@ final class SubscribeRoutes extends AllDirectives {
                 .orElseGet(() -> source(access, topic, query, requested));
         OpenStreams limit = sse.isEmpty() && access.isAdmin() ? adminStreams : subscribers;
         return onSuccess(
-                vacate(requested, topic),
+                vacate(request, requested, topic),
                 vacant -> limit.ifBelowLimit(() -> {
                     Source<SubscriptionEvent, NotUsed> events = withReady(
                             requested
                                     .durableName()
-                                    .map(name -> durable(name, topic, source))
+                                    .map(name -> sessions.open(name, topic).attach(source))
                                     .orElse(source)
                                     .via(access.untilRevoked()),
                             limit);
@@ -124,14 +127,20 @@ final class SubscribeRoutes extends AllDirectives {
                 query.text(DURABLE).orElseThrow(() -> new BadRequestException("the parameter 'durable' is missing"));
         AckRequest request = RequestReader.read(body, AckRequest.class);
         String ack = request.ack();
-        DurableSession session = sessions.get(access.namespace() + name);
-        if (session == null || !session.topic().equals(topic) || !session.acknowledge(ack)) {
+        String fullName = access.namespace() + name;
+        DurableSession session = sessions.find(fullName, topic, ack).orElse(null);
+        if (session == null || !session.acknowledge(ack)) {
             throw new OverlayException(
-                    "no open subscription " + BadRequestException.quoted(name) + " to this topic has sent "
+                    "no open or recent subscription " + BadRequestException.quoted(name) + " to this topic has sent "
                             + BadRequestException.quoted(ack) + "; unacknowledged messages will be delivered again");
         }
         Route done = complete(Responses.json(StatusCodes.OK, Map.of()));
-        return request.end() ? onSuccess(session.end(), ended -> done) : done;
+        if (!request.end()) {
+            return done;
+        }
+        // The session may have saved its position before this acknowledgement.
+        CompletionStage<Done> ended = session.hasEnded() ? session.ended() : session.end();
+        return onSuccess(ended.thenCompose(free -> backend.savePosition(fullName)), saved -> done);
     }
 
     private static ListenOptions options(TopicAccess access, QueryParameters query) {
@@ -176,25 +185,23 @@ final class SubscribeRoutes extends AllDirectives {
                 .map(matched -> SubscriptionEvent.of(matched.delivery(), matched.topic()));
     }
 
-    /** Ends the previous connection of a durable subscription. */
-    private CompletionStage<Done> vacate(ListenOptions options, String topic) {
-        return options.durableName()
-                .map(sessions::get)
-                .filter(session -> session.topic().equals(topic))
-                .map(DurableSession::replace)
+    /** Ends the previous connection of a durable subscription. A client that was itself replaced waits for its turn instead. */
+    private CompletionStage<Done> vacate(HttpRequest request, ListenOptions options, String topic) {
+        Optional<DurableSession> previous = options.durableName().flatMap(name -> sessions.current(name, topic));
+        if (previous.isPresent() && Reconnection.wasReplaced(request)) {
+            throw new RefusedException(
+                    StatusCodes.SERVICE_UNAVAILABLE,
+                    DurableSession.REPLACED + " and is still connected; retry later, or choose another name");
+        }
+        return previous.map(DurableSession::replace)
                 .orElseGet(() -> CompletableFuture.completedFuture(Done.getInstance()));
     }
 
-    private Source<SubscriptionEvent, Subscription> durable(
-            String name, String topic, Source<SubscriptionEvent, Subscription> source) {
-        DurableSession session = new DurableSession(topic);
-        DurableSession owner = sessions.merge(
-                name, session, (old, next) -> old.ended().toCompletableFuture().isDone() ? next : old);
-        if (!session.equals(owner)) {
-            throw new OverlayException("the durable name " + name + " is in use by a subscription to " + owner.topic());
-        }
-        session.ended().thenRun(() -> sessions.remove(name, session));
-        return session.attach(source);
+    private static SubscriptionEvent errorEvent(String message) {
+        String cause = message.equals(DurableSession.REPLACED)
+                ? TopicLine.REPLACED
+                : PERMANENT.matcher(message).find() ? TopicLine.REFUSED : null;
+        return SubscriptionEvent.of(TopicLine.error(message, cause));
     }
 
     private static Source<SubscriptionEvent, NotUsed> withReady(
@@ -206,7 +213,7 @@ final class SubscribeRoutes extends AllDirectives {
                 early.thenCombine(ready, (sent, event) -> sent.isEmpty() ? event : List.of());
         return source.watchTermination(limit::counted)
                 // An error would overtake the messages in later buffers; a line does not.
-                .recover(OpenStreams.failed(error -> SubscriptionEvent.of(TopicLine.error(error))))
+                .recover(OpenStreams.failed(SubscribeRoutes::errorEvent))
                 .prependLazy(Source.completionStage(early).mapConcat(event -> event))
                 .merge(Source.completionStage(late).mapConcat(event -> event))
                 .mapMaterializedValue(subscription -> {

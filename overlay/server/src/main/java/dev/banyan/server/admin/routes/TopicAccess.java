@@ -41,6 +41,14 @@ final class TopicAccess {
         return token == null ? "" : "token." + token.name() + ".";
     }
 
+    boolean hasOrigins() {
+        return token != null && !token.origins().isEmpty();
+    }
+
+    boolean allowsOrigin(String origin) {
+        return token != null && token.origins().contains(origin);
+    }
+
     void checkPublish(String topic) {
         if (token != null && !token.mayPublish(topic)) {
             throw forbidden("publish", topic, token.publish());

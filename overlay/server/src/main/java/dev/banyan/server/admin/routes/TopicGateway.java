@@ -8,6 +8,7 @@ import org.apache.pekko.http.javadsl.model.HttpResponse;
 public final class TopicGateway {
     final TopicTokens tokens;
     final SharedPublishers publishers;
+    final DurableSessions sessions = new DurableSessions();
     final IdempotencyKeys<HttpResponse> keys = new IdempotencyKeys<>(IdempotencyKeys.KEYS_MAX, System::nanoTime);
 
     /** Distinguishes the event IDs of this run of the node from all others. */

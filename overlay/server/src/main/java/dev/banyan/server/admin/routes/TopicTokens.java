@@ -38,6 +38,10 @@ public final class TopicTokens {
                 .toList();
     }
 
+    boolean anyAllowsOrigin(String origin) {
+        return current.values().stream().anyMatch(access -> access.allowsOrigin(origin));
+    }
+
     Optional<TopicAccess> find(String presented) {
         return current.entrySet().stream()
                 .filter(entry -> entry.getKey().secret().matches(presented))

@@ -446,6 +446,11 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
+    public CompletionStage<Void> savePosition(String name) {
+        return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
     public CompletionStage<Boolean> deleteDurableName(String name) {
         return CompletableFuture.completedFuture(true);
     }

@@ -2,6 +2,7 @@ package dev.banyan.server.admin.routes;
 
 import static dev.banyan.overlay.Patience.SOON;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.banyan.server.cli.Console;
@@ -9,6 +10,7 @@ import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
 import dev.banyan.server.cli.messaging.SubscribeCommand;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,9 +40,10 @@ import org.junit.jupiter.api.io.TempDir;
 class HttpTopicsTest {
     private static final String SHOP = "shop0123456789abcdef";
     private static final String OTHER = "other0123456789abcdef";
+    private static final String PAGE = "https://app.example";
     private static final String TOKENS = """
         shop { token = %s, may-block = true, publish = ["t.>", "d.>"], subscribe = ["t.>", "d.>"] }
-        other { token = %s, publish = ["t.*"], subscribe = ["d.*"] }
+        other { token = %s, publish = ["t.*"], subscribe = ["d.*"], origins = ["https://app.example"] }
         """.formatted(SHOP, OTHER);
     private static final HttpClient CLIENT =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -266,9 +269,120 @@ class HttpTopicsTest {
                 assertThat(first.next("error").toString()).contains("same durable name");
                 assertThat(second.nextValue()).isEqualTo("2");
                 second.next("replayed");
-                post(409, request("d.http/ack?durable=billing"), two);
+                post(200, request("d.http/ack?durable=billing"), two);
             }
         }
+    }
+
+    @Test
+    void anAcknowledgementCountsAfterItsConnectionHasEnded() throws Exception {
+        String path = "d.late/messages?durable=late&from=earliest";
+        post(
+                200,
+                request("d.late/batch?ack=stored"),
+                "{\"messages\":[{\"value\":\"1\"},{\"value\":\"2\"},{\"value\":\"3\"}]}");
+        try (EventReader reader = new EventReader(CLIENT, request(path))) {
+            String one = "{\"end\":true,\"ack\":" + reader.next("message").path("ack") + "}";
+            String two = "{\"end\":true,\"ack\":" + reader.next("message").path("ack") + "}";
+            post(200, request("d.late/ack?durable=late"), one);
+            post(200, request("d.late/ack?durable=late"), two);
+        }
+        try (EventReader reader = new EventReader(CLIENT, request(path))) {
+            assertThat(reader.nextValue()).isEqualTo("3");
+        }
+    }
+
+    @Test
+    void aReplacedClientWaitsUntilTheNameIsFree() throws Exception {
+        String path = "d.twins/messages?durable=twins";
+        post(200, request("d.twins/messages?ack=stored"), "before");
+        try (EventReader first = ready(request(path));
+                EventReader second = ready(request(path))) {
+            assertThat(first.next("error").path("cause").asText()).isEqualTo("REPLACED");
+            HttpRequest.Builder again = request(path).header("Last-Event-ID", first.lastId);
+            assertThat(status(again.copy())).isEqualTo(503);
+            try (EventReader source = new EventReader(CLIENT, again.copy().header("Cache-Control", "no-cache"))) {
+                assertThat(source.status()).isEqualTo(200);
+                assertThat(source.next("error").path("error").asText()).endsWith("retry later, or choose another name");
+            }
+            post(200, request("d.twins/messages?ack=stored"), "after");
+            post(
+                    200,
+                    request("d.twins/ack?durable=twins"),
+                    "{\"end\":true,\"ack\":" + second.next("message").path("ack") + "}");
+            try (EventReader restored = ready(again.copy())) {
+                assertThat(restored.lastId).isNotEmpty().isNotEqualTo(first.lastId);
+            }
+        }
+    }
+
+    @Test
+    void aPermanentErrorIsNotRetriedForEver() throws Exception {
+        ready(request("d.bound/messages?durable=bound")).close();
+        await().until(() -> status(request("d.elsewhere/messages?durable=bound")) == 200);
+        for (String path : List.of("t.unstored/messages?durable=unstored", "d.elsewhere/messages?durable=bound")) {
+            try (EventReader reader = new EventReader(CLIENT, request(path))) {
+                assertThat(reader.next("error").path("cause").asText()).isEqualTo("REFUSED");
+                assertThat(status(request(path).header("Last-Event-ID", reader.lastId)))
+                        .isEqualTo(409);
+            }
+        }
+        assertThat(status(request("d.bound/messages?from=last").header("Last-Event-ID", "refused.1")))
+                .isEqualTo(200);
+    }
+
+    @Test
+    void theHeartbeatsOfAnEventSourceHaveDataSoThatItKeepsTheirIds() throws Exception {
+        try (TopicNode quick = new TopicNode(directory, "quick", "admin.request-timeout = 2s");
+                EventReader reader =
+                        ready(request(quick, SHOP, "t.quiet/messages").header("Cache-Control", "no-cache"))) {
+            reader.lastId = "";
+            reader.next("heartbeat");
+            assertThat(reader.lastId).isNotEmpty();
+        }
+    }
+
+    private static HttpResponse<InputStream> fromPage(String origin, HttpRequest.Builder request) throws Exception {
+        HttpResponse<InputStream> response =
+                CLIENT.send(request.header("Origin", origin).build(), HttpResponse.BodyHandlers.ofInputStream());
+        response.body().close();
+        return response;
+    }
+
+    private static HttpRequest.Builder withUrlToken(String token) {
+        return HttpRequest.newBuilder(
+                URI.create(node.url + "/v1/topics/d.*/messages?pattern=true&access_token=" + token));
+    }
+
+    @Test
+    void onlyATokenThatListsTheOriginIsAcceptedInAUrl() throws Exception {
+        String admin = Files.readString(directory.resolve("a/admin.token")).strip();
+        assertThat(fromPage(PAGE, withUrlToken(OTHER)).statusCode()).isEqualTo(200);
+        assertThat(status(withUrlToken(OTHER))).isEqualTo(200);
+        assertThat(fromPage("https://else.example", withUrlToken(OTHER)).statusCode())
+                .isEqualTo(401);
+        assertThat(status(withUrlToken(SHOP))).isEqualTo(401);
+        assertThat(status(withUrlToken(admin))).isEqualTo(401);
+    }
+
+    @Test
+    void onlyListedOriginsCanReadResponses() throws Exception {
+        String header = "Access-Control-Allow-Origin";
+        HttpRequest.Builder preflight = HttpRequest.newBuilder(URI.create(node.url + "/v1/topics/t.a/messages"))
+                .method("OPTIONS", HttpRequest.BodyPublishers.noBody())
+                .header("Access-Control-Request-Headers", "authorization");
+        assertThat(fromPage(PAGE, preflight.copy()).headers().firstValue(header))
+                .hasValue(PAGE);
+        assertThat(fromPage(PAGE, withUrlToken(OTHER)).headers().firstValue(header))
+                .hasValue(PAGE);
+        assertThat(fromPage(PAGE, request(node, OTHER, "d.a/messages"))
+                        .headers()
+                        .firstValue(header))
+                .hasValue(PAGE);
+        assertThat(fromPage(PAGE, request("d.a/messages")).headers().firstValue(header))
+                .isEmpty();
+        assertThat(fromPage("https://else.example", preflight.copy()).headers().firstValue(header))
+                .isEmpty();
     }
 
     @Test

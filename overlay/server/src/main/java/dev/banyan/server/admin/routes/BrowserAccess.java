@@ -1,0 +1,118 @@
+package dev.banyan.server.admin.routes;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.Query;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.http.javadsl.model.headers.RawHeader;
+
+/**
+ * Lets web pages use the topic tokens that list their origins: with CORS and, because an {@code EventSource} cannot set
+ * headers, with the token in the URL of a subscription. Responses never allow cookies. Thread-safe.
+ */
+final class BrowserAccess {
+    private static final String TOKEN = "access_token";
+    private static final Pattern TOPIC_PATH = Pattern.compile("/v1/topics/[^/]+/(messages|batch|ack)");
+    private static final String PREFLIGHT_SECONDS = "600";
+
+    private final TopicTokens tokens;
+
+    BrowserAccess(TopicTokens tokens) {
+        this.tokens = tokens;
+    }
+
+    /** Returns the topic token of a request, from its header or its URL. */
+    Optional<TopicAccess> application(HttpRequest request) {
+        return hasUrlToken(request)
+                ? request.getUri()
+                        .query()
+                        .get(TOKEN)
+                        .flatMap(tokens::find)
+                        .filter(access -> origin(request)
+                                .map(access::allowsOrigin)
+                                // A page on the same origin, as behind a reverse proxy, sends none.
+                                .orElseGet(access::hasOrigins))
+                : AdminRoutes.bearer(request).flatMap(tokens::find);
+    }
+
+    static boolean hasUrlToken(HttpRequest request) {
+        return request.method().equals(HttpMethods.GET)
+                && isForTopic(request)
+                && AdminRoutes.bearer(request).isEmpty()
+                && request.getUri().rawQueryString().orElse("").contains(TOKEN + "=");
+    }
+
+    /** Removes the token before anything can quote the URL. */
+    static HttpRequest withoutUrlToken(HttpRequest request) {
+        return hasUrlToken(request)
+                ? request.withUri(request.getUri()
+                        .query(Query.create(request.getUri().query().toList().stream()
+                                .filter(parameter -> !parameter.first().equals(TOKEN))
+                                .toList())))
+                : request;
+    }
+
+    static HttpResponse invalidUrlToken() {
+        return Responses.error(
+                        StatusCodes.UNAUTHORIZED,
+                        "the parameter '" + TOKEN + "' must be a topic token whose entry in"
+                                + " banyan.admin.topic-tokens-file lists the page's origin under 'origins'")
+                .addHeader(RawHeader.create("WWW-Authenticate", "Bearer"));
+    }
+
+    /** Responds to a preflight request from an origin that some token lists. */
+    Optional<HttpResponse> preflight(HttpRequest request) {
+        if (!request.method().equals(HttpMethods.OPTIONS)
+                || allowedOrigin(request).isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(HttpResponse.create()
+                .withStatus(StatusCodes.NO_CONTENT)
+                .addHeaders(List.of(
+                        RawHeader.create("Access-Control-Allow-Methods", "GET, POST"),
+                        RawHeader.create(
+                                "Access-Control-Allow-Headers",
+                                request.getHeader("Access-Control-Request-Headers")
+                                        .map(HttpHeader::value)
+                                        .orElse("authorization")),
+                        RawHeader.create("Access-Control-Max-Age", PREFLIGHT_SECONDS))));
+    }
+
+    /** Lets the page read the response, if its origin is allowed. */
+    HttpResponse shared(HttpRequest request, HttpResponse response) {
+        Optional<String> allowed = allowedOrigin(request);
+        if (allowed.isEmpty()) {
+            return response;
+        }
+        // A page must be able to tell a revoked token from a network error.
+        boolean isReadable = AdminRoutes.bearer(request)
+                .map(presented -> tokens.find(presented)
+                        .map(access ->
+                                origin(request).filter(access::allowsOrigin).isPresent())
+                        .orElseGet(() -> response.status().equals(StatusCodes.UNAUTHORIZED)))
+                .orElse(true);
+        return allowed.filter(origin -> isReadable)
+                .map(origin -> response.addHeaders(List.of(
+                        RawHeader.create("Access-Control-Allow-Origin", origin),
+                        RawHeader.create("Access-Control-Expose-Headers", "Idempotent-Replayed"),
+                        RawHeader.create("Vary", "Origin"))))
+                .orElse(response);
+    }
+
+    private Optional<String> allowedOrigin(HttpRequest request) {
+        return origin(request).filter(origin -> isForTopic(request) && tokens.anyAllowsOrigin(origin));
+    }
+
+    private static Optional<String> origin(HttpRequest request) {
+        return request.getHeader("Origin").map(HttpHeader::value);
+    }
+
+    private static boolean isForTopic(HttpRequest request) {
+        return TOPIC_PATH.matcher(request.getUri().getPathString()).matches();
+    }
+}

@@ -1,0 +1,71 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.OverlayException;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+
+/** The open connection of each durable name, and the recently ended ones, whose lines can still be acknowledged. Thread-safe. */
+final class DurableSessions {
+    static final int ENDED_MAX = 128;
+
+    /** A client that reconnects in a loop must not displace the sessions of other names. */
+    static final int ENDED_PER_NAME_MAX = 4;
+
+    private record Ended(String name, DurableSession session) {}
+
+    private final Map<String, DurableSession> open = new HashMap<>();
+
+    /** The oldest first. */
+    private final Deque<Ended> ended = new ArrayDeque<>();
+
+    synchronized Optional<DurableSession> current(String name, String topic) {
+        return Optional.ofNullable(open.get(name))
+                .filter(session -> session.topic().equals(topic));
+    }
+
+    /** Returns a new session, which has the name until it ends. */
+    synchronized DurableSession open(String name, String topic) {
+        DurableSession owner = open.get(name);
+        if (owner != null && !owner.hasEnded()) {
+            String message = "the durable name " + name + " is in use by a subscription to " + owner.topic();
+            throw owner.topic().equals(topic)
+                    ? new RefusedException(StatusCodes.SERVICE_UNAVAILABLE, message + "; retry later")
+                    : new OverlayException(message);
+        }
+        DurableSession session = new DurableSession(topic);
+        open.put(name, session);
+        session.ended().thenRun(() -> retire(name, session));
+        return session;
+    }
+
+    private synchronized void retire(String name, DurableSession session) {
+        open.remove(name, session);
+        if (!session.hasSent()) {
+            return;
+        }
+        ended.add(new Ended(name, session));
+        List<Ended> same = endedOf(name).toList();
+        if (same.size() > ENDED_PER_NAME_MAX) {
+            ended.remove(same.get(0));
+        } else if (ended.size() > ENDED_MAX) {
+            ended.remove();
+        }
+    }
+
+    private Stream<Ended> endedOf(String name) {
+        return ended.stream().filter(entry -> entry.name().equals(name));
+    }
+
+    /** Returns the session whose lines have {@code ack} values like this one. */
+    synchronized Optional<DurableSession> find(String name, String topic, String ack) {
+        return Stream.concat(Stream.ofNullable(open.get(name)), endedOf(name).map(Ended::session))
+                .filter(session -> session.topic().equals(topic) && session.isSourceOf(ack))
+                .findFirst();
+    }
+}

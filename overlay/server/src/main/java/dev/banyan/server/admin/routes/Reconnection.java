@@ -1,0 +1,106 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.OverlayException;
+import dev.banyan.server.admin.json.TopicLine;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpHeader;
+import org.apache.pekko.http.javadsl.model.HttpMethods;
+import org.apache.pekko.http.javadsl.model.HttpRequest;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.MediaTypes;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.util.ByteString;
+
+/**
+ * Controls whether a client of Server-Sent Events comes back. An {@code EventSource} reconnects after every response
+ * with status 200, and after no other. An error that is found after the status therefore gets an event ID, by which
+ * the next request is recognized.
+ */
+final class Reconnection {
+    /** Clients wait between this and three times as long, so that they do not all reconnect at once. */
+    private static final int RETRY_MILLIS = 1000;
+
+    /** A client that has saved the ID of a refusal gets another attempt after this time. */
+    static final Duration REFUSAL = Duration.ofMinutes(1);
+
+    private static final Pattern REFUSED_ID = Pattern.compile("refused\\.([0-9]{1,12})");
+    private static final String REPLACED_ID = "replaced";
+
+    /** Overwrites {@link #REPLACED_ID} once the client has its name again. */
+    private static final String RESTORED_ID = "restored";
+
+    private Reconnection() {}
+
+    static ByteString retryField() {
+        return ByteString.fromString(
+                "retry: " + ThreadLocalRandom.current().nextInt(RETRY_MILLIS, 3 * RETRY_MILLIS) + "\n\n");
+    }
+
+    /** The standard makes an {@code EventSource} bypass caches. Other clients, such as curl, can handle a status. */
+    static boolean isEventSource(HttpRequest request) {
+        return request.method().equals(HttpMethods.GET)
+                && EventStream.isRequested(request)
+                && request.getHeader("Cache-Control")
+                        .filter(header -> header.value().contains("no-cache")
+                                || header.value().contains("no-store"))
+                        .isPresent();
+    }
+
+    /** Turns a temporary failure into a stream with only an error event, if the client would otherwise give up. */
+    static HttpResponse retriable(HttpRequest request, HttpResponse response) {
+        if (response.status().intValue() < StatusCodes.INTERNAL_SERVER_ERROR.intValue()
+                || !isEventSource(request)
+                || !request.getUri().getPathString().endsWith("/messages")
+                || !(response.entity() instanceof HttpEntity.Strict json)) {
+            return response;
+        }
+        ByteString body = retryField()
+                .concat(ByteString.fromString("data: "))
+                .concat(Responses.line(TopicLine.error(Responses.errorIn(json.getData()))))
+                .concat(ByteString.fromString("\n"));
+        return response.withStatus(StatusCodes.OK).withEntity(MediaTypes.TEXT_EVENT_STREAM.toContentType(), body);
+    }
+
+    /**
+     * Returns the header {@code Last-Event-ID}, unless it is empty or marks a past refusal.
+     *
+     * @throws OverlayException if the client repeats a request that has just been refused
+     */
+    static Optional<String> lastEventId(HttpRequest request, Instant now) {
+        Optional<String> id =
+                request.getHeader("Last-Event-ID").map(HttpHeader::value).filter(text -> !text.isEmpty());
+        Matcher refused = REFUSED_ID.matcher(id.orElse(""));
+        if (!refused.matches()) {
+            return id;
+        }
+        if (Math.abs(now.getEpochSecond() - Long.parseLong(refused.group(1))) < REFUSAL.toSeconds()) {
+            throw new OverlayException("this subscription was refused, and its last event says why;"
+                    + " correct that, and subscribe without Last-Event-ID");
+        }
+        return Optional.empty();
+    }
+
+    /** Whether another client has taken this one's durable name. */
+    static boolean wasReplaced(HttpRequest request) {
+        return request.getHeader("Last-Event-ID")
+                .filter(id -> id.value().equals(REPLACED_ID))
+                .isPresent();
+    }
+
+    /** Returns the ID that an event needs in place of a position. A subscription is refused before it has any. */
+    static Optional<String> idOf(TopicLine line, boolean wasReplaced, Instant now) {
+        if (TopicLine.REFUSED.equals(line.cause())) {
+            return Optional.of("refused." + now.getEpochSecond());
+        }
+        if (TopicLine.REPLACED.equals(line.cause())) {
+            return Optional.of(REPLACED_ID);
+        }
+        return wasReplaced ? Optional.of(RESTORED_ID) : Optional.empty();
+    }
+}
