@@ -127,6 +127,11 @@ abstract class AdminConnection {
      * @param name describes the stream in error messages
      */
     LineStream lines(String target, String name) {
+        return lines(target, name, Map.of());
+    }
+
+    /** As above, with further headers. The cause of a failure that may pass is an {@link IOException}. */
+    LineStream lines(String target, String name, Map<String, String> headers) {
         throw localOnly();
     }
 

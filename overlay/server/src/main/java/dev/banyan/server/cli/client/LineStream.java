@@ -40,9 +40,14 @@ public final class LineStream {
 
     /** As {@link #forEach(Handler)}, and runs {@code onIdle} whenever all lines that have arrived are handled. */
     public boolean forEach(Handler handler, Runnable onIdle) {
+        return forEachWithEmpty(line -> line.isEmpty() || handler.handle(line), onIdle);
+    }
+
+    /** As {@link #forEach(Handler, Runnable)}, but includes the empty lines. */
+    public boolean forEachWithEmpty(Handler handler, Runnable onIdle) {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                if (!line.isEmpty() && !handler.handle(line)) {
+                if (!handler.handle(line)) {
                     return false;
                 }
                 if (!lines.ready()) {
@@ -53,7 +58,7 @@ public final class LineStream {
         } catch (IOException e) {
             throw new CommandFailedException(
                     name + " was interrupted: " + e.getMessage()
-                            + "; the node may have stopped or rejoined its cluster, or the output was not read for too long",
+                            + "; the node may have stopped or rejoined its cluster",
                     e);
         }
     }

@@ -69,17 +69,24 @@ final class LocalConnection extends AdminConnection {
     }
 
     @Override
-    LineStream lines(String target, String name) {
-        HttpRequest request = HttpRequest.newBuilder(uri(target))
-                .header("Authorization", "Bearer " + token())
-                .GET()
-                .build();
+    LineStream lines(String target, String name, Map<String, String> headers) {
+        HttpRequest.Builder builder = HttpRequest.newBuilder(uri(target)).header("Authorization", "Bearer " + token());
+        headers.forEach(builder::header);
+        HttpRequest request = builder.GET().build();
         try {
             HttpResponse<InputStream> response =
                     await(streamingClient().sendAsync(request, BodyHandlers.ofInputStream()));
             if (response.statusCode() / 100 != 2) {
                 try (InputStream body = response.body()) {
-                    throw rejection(response.statusCode(), new String(body.readAllBytes(), StandardCharsets.UTF_8));
+                    int status = response.statusCode();
+                    CommandFailedException rejection =
+                            rejection(status, new String(body.readAllBytes(), StandardCharsets.UTF_8));
+                    // A node that restarts replaces its token.
+                    throw status == HttpURLConnection.HTTP_UNAUTHORIZED
+                                    || status >= HttpURLConnection.HTTP_INTERNAL_ERROR
+                            ? new CommandFailedException(
+                                    String.valueOf(rejection.getMessage()), new IOException("status " + status))
+                            : rejection;
                 }
             }
             return new LineStream(response.body(), name + " from " + address.hostAndPort());

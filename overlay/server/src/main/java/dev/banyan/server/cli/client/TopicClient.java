@@ -48,10 +48,15 @@ public final class TopicClient {
 
     /** Subscribes to a topic, with these parameters of the request. */
     public LineStream subscribe(String topic, Map<String, String> parameters) {
-        return connection.lines(target(topic, "messages", parameters), "the subscription");
+        return subscribe(topic, parameters, Map.of());
     }
 
-    /** Acknowledges the lines of an open durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
+    /** As above, with further headers. */
+    public LineStream subscribe(String topic, Map<String, String> parameters, Map<String, String> headers) {
+        return connection.lines(target(topic, "messages", parameters), "the subscription", headers);
+    }
+
+    /** Acknowledges the lines of a durable subscription, up to the one with this {@code ack} value, and optionally ends it. */
     public void acknowledge(String topic, String durableName, String ack, boolean end) {
         connection.post(target(topic, "ack", Map.of("durable", durableName)), new AckRequest(ack, end));
     }

@@ -2,13 +2,14 @@ package dev.banyan.server.cli.messaging;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** The events of a durable subscription that have been printed but not acknowledged. Those still in a pipe would be lost with their reader. Not thread-safe. */
+/** The events of a durable subscription that have been printed but not acknowledged. Those still in a pipe would be lost with their reader. Thread-safe, with one thread that acknowledges at a time. */
 final class PrintedEvents {
     private static final long POLL_NANOS = 1_000_000;
 
@@ -23,34 +24,39 @@ final class PrintedEvents {
     private long printedBytes;
 
     private @Nullable String lastRead;
+    private @Nullable String lastAcknowledged;
 
     PrintedEvents(LongSupplier unreadBytes) {
         this.unreadBytes = unreadBytes;
     }
 
-    void printed(String line) {
+    synchronized void printed(String line) {
         printedBytes += line.codePointCount(0, line.length()) + 1L;
     }
 
     /** Ends an event, whose lines have been printed. */
-    void add(String ack) {
+    synchronized void add(String ack) {
         unread.add(new Event(printedBytes, ack));
     }
 
     /** Waits while the reader takes a further event within each {@code pause}, and returns whether it has taken all. */
     boolean awaitReader(Duration pause) {
         long progressNanos = System.nanoTime();
-        while (!unread.isEmpty() && System.nanoTime() - progressNanos < pause.toNanos()) {
+        while (!isRead() && System.nanoTime() - progressNanos < pause.toNanos()) {
             if (advance()) {
                 progressNanos = System.nanoTime();
             } else {
                 LockSupport.parkNanos(POLL_NANOS);
             }
         }
+        return isRead();
+    }
+
+    private synchronized boolean isRead() {
         return unread.isEmpty();
     }
 
-    private boolean advance() {
+    private synchronized boolean advance() {
         long readBytes = printedBytes - unreadBytes.getAsLong();
         int before = unread.size();
         while (!unread.isEmpty() && unread.element().endBytes() <= readBytes) {
@@ -59,12 +65,23 @@ final class PrintedEvents {
         return unread.size() < before;
     }
 
-    /** Passes on the {@code ack} value of the last event that has been read, unless an earlier call has succeeded with it. */
-    void acknowledge(Consumer<String> node) {
+    /** Returns the {@code ack} value of the last event that has been read. */
+    synchronized Optional<String> lastRead() {
         advance();
-        if (lastRead != null) {
-            node.accept(lastRead);
-            lastRead = null;
-        }
+        return Optional.ofNullable(lastRead);
+    }
+
+    /** Passes on {@link #lastRead}, unless an earlier call has succeeded with it. */
+    void acknowledge(Consumer<String> node) {
+        lastRead().filter(ack -> !ack.equals(lastAcknowledged)).ifPresent(ack -> {
+            node.accept(ack);
+            lastAcknowledged = ack;
+        });
+    }
+
+    /** Forgets the events of a connection that has ended. */
+    synchronized void forgetEvents() {
+        unread.clear();
+        lastRead = null;
     }
 }

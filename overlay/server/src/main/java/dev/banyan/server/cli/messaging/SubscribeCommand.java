@@ -14,11 +14,14 @@ import dev.banyan.server.cli.text.Format;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,9 +47,10 @@ import picocli.CommandLine.Spec;
             "banyan subscribe alerts",
             "banyan subscribe logs --from earliest --slow block",
             "banyan subscribe config --count 1 --json",
-            "banyan subscribe 'orders.>' --pattern --durable billing"
+            "banyan subscribe 'orders.>' --pattern --durable billing --reconnect"
         })
 public final class SubscribeCommand implements Runnable {
+    private static final String LEAVING = "the subscription ended because the node is leaving its group";
     private static final long ENDLESS = Long.MAX_VALUE;
 
     /** A busy durable subscription acknowledges after this many lines. */
@@ -58,6 +62,11 @@ public final class SubscribeCommand implements Runnable {
     private static final Duration IDLE_PAUSE = Duration.ofMillis(3);
 
     private static final Duration FINAL_PAUSE = Duration.ofSeconds(10);
+
+    /** The wait before a reconnection doubles between these. */
+    private static final Duration RETRY_MIN = Duration.ofMillis(250);
+
+    private static final Duration RETRY_MAX = Duration.ofSeconds(4);
 
     private final Console console;
 
@@ -86,6 +95,12 @@ public final class SubscribeCommand implements Runnable {
             description =
                     "Continue where the last subscription of this name stopped on this node; --from applies only to the first. A message counts as processed once it is written to stdout or, with a pipe, read from it, and may be repeated after a failure.")
     private @Nullable String durable;
+
+    @Option(
+            names = "--reconnect",
+            description =
+                    "Wait for the node if it is down or restarts, and resume the subscription. Without --durable, messages may be missed meanwhile, which is reported as a gap.")
+    private boolean reconnect;
 
     @Option(
             names = "--from",
@@ -118,6 +133,12 @@ public final class SubscribeCommand implements Runnable {
     private long left;
 
     private final PrintedEvents printed;
+    private final Resumption resumption = new Resumption();
+
+    /** Whether the command has its result, or an error that a reconnection would repeat. */
+    private boolean isFinished;
+
+    private boolean wasConnected;
     private long lines;
     private long lastEventNanos;
     private boolean ready;
@@ -153,26 +174,20 @@ public final class SubscribeCommand implements Runnable {
         replays = durable != null || !start.equals("latest");
         lastEventNanos = System.nanoTime();
         Map<String, String> parameters = parameters(start);
-        TopicClient client = node.client().topics();
-        if (!consume(client, client.subscribe(topic, parameters))) {
-            return;
+        if (reconnect) {
+            keepSubscribed(parameters);
+        } else {
+            subscribeOnce(parameters);
         }
-        String why = "the subscription ended because the node is leaving its group";
-        if (count != ENDLESS) {
-            throw new CommandFailedException(
-                    why + "; received " + (count - left) + " of " + count + " messages (--count)");
-        }
-        console.note("banyan: " + why);
     }
 
-    /** Returns true if the node ended the subscription. */
-    private boolean consume(TopicClient client, LineStream stream) {
+    private void subscribeOnce(Map<String, String> parameters) {
+        TopicClient client = node.client().topics();
+        LineStream stream = client.subscribe(topic, parameters);
         try {
-            return stream.forEach(line -> handle(client, line), () -> {
-                explainDelay();
-                printed.awaitReader(IDLE_PAUSE);
-                tryAcknowledge(client);
-            });
+            if (!consume(client, stream)) {
+                return;
+            }
         } catch (CommandFailedException e) {
             if (!(e.getCause() instanceof IOException)) {
                 throw e;
@@ -181,8 +196,76 @@ public final class SubscribeCommand implements Runnable {
                     e.getMessage()
                             + (durable == null
                                     ? "; --from earliest replays the retained messages, and --durable NAME makes a subscription resumable"
-                                    : "; repeat the command to resume"),
+                                    : "; repeat the command to resume, or add --reconnect"),
                     e);
+        }
+        if (count != ENDLESS) {
+            throw new CommandFailedException(
+                    LEAVING + "; received " + (count - left) + " of " + count + " messages (--count)");
+        }
+        console.note("banyan: " + LEAVING);
+    }
+
+    private void keepSubscribed(Map<String, String> parameters) {
+        Duration delay = RETRY_MIN;
+        String reported = "";
+        for (Optional<String> why = attempt(parameters); why.isPresent(); why = attempt(parameters)) {
+            if (ready || !why.get().equals(reported)) {
+                reported = why.get();
+                console.note("banyan: " + reported + "; reconnecting");
+            }
+            delay = ready ? RETRY_MIN : Collections.min(List.of(delay.multipliedBy(2), RETRY_MAX));
+            ready = false;
+            try {
+                TimeUnit.MILLISECONDS.sleep(delay.toMillis());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CommandFailedException("interrupted", e);
+            }
+        }
+    }
+
+    /** Reads one connection. Returns why another is needed; empty if the command is done. */
+    private Optional<String> attempt(Map<String, String> parameters) {
+        LineStream stream = null;
+        try {
+            // The address and the token can change with a restart.
+            TopicClient client = node.client().topics();
+            stream = client.subscribe(topic, parameters, durable == null ? resumption.headers() : Map.of());
+            if (wasConnected && durable == null && !resumption.hasPosition()) {
+                show(TopicLine.interrupted(), Json.line(TopicLine.interrupted()));
+            }
+            wasConnected = true;
+            return consume(client, stream) ? Optional.of(LEAVING) : Optional.empty();
+        } catch (CommandFailedException e) {
+            if (isFinished || (stream == null && !(e.getCause() instanceof IOException))) {
+                throw e;
+            }
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns true if the node ended the subscription. */
+    private boolean consume(TopicClient client, LineStream stream) {
+        try (PositionSaver saver = new PositionSaver(
+                console, printed, (ack, end) -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end))) {
+            if (durable != null) {
+                saver.start();
+            }
+            Runnable onIdle = () -> {
+                explainDelay();
+                printed.awaitReader(IDLE_PAUSE);
+                saver.save();
+            };
+            if (!reconnect || durable != null) {
+                return stream.forEach(line -> handle(saver, line), onIdle);
+            }
+            return stream.forEachWithEmpty(
+                    line -> {
+                        Optional<String> event = resumption.eventEndedBy(line);
+                        return event.isEmpty() || handle(saver, event.get());
+                    },
+                    onIdle);
         }
     }
 
@@ -200,26 +283,29 @@ public final class SubscribeCommand implements Runnable {
     }
 
     /** Returns whether to continue. */
-    private boolean handle(TopicClient client, String line) throws IOException {
+    private boolean handle(PositionSaver saver, String line) throws IOException {
         TopicLine event = Json.read(line, TopicLine.class);
         lastEventNanos = System.nanoTime();
         ready |= TopicLine.READY.equals(event.type());
         replays &= !TopicLine.REPLAYED.equals(event.type());
-        left -= show(event, line);
+        if (!reconnect || !resumption.isRepeated(event)) {
+            left -= show(event, line);
+        }
         boolean failed = console.outFailed();
         if (!failed && event.ack() != null) {
             printed.add(event.ack());
         }
         if (failed || left == 0) {
+            isFinished = true;
             if (!failed && !printed.awaitReader(FINAL_PAUSE)) {
                 console.note(
                         "banyan: warning: the last messages have not been read from stdout, and will be delivered again");
             }
-            acknowledge(client, true);
+            saver.end();
             return false;
         }
         if (++lines % ACK_EVERY == 0) {
-            tryAcknowledge(client);
+            saver.save();
         }
         return true;
     }
@@ -249,19 +335,6 @@ public final class SubscribeCommand implements Runnable {
         }
     }
 
-    private void acknowledge(TopicClient client, boolean end) {
-        printed.acknowledge(ack -> client.acknowledge(topic, Objects.requireNonNull(durable), ack, end));
-    }
-
-    /** The next line or keep-alive causes another attempt. If the subscription has ended, its stream says why. */
-    private void tryAcknowledge(TopicClient client) {
-        try {
-            acknowledge(client, false);
-        } catch (CommandFailedException e) {
-            console.note("banyan: warning: the position was not saved: " + e.getMessage());
-        }
-    }
-
     private void print(String line) {
         console.print(line);
         if (!console.outFailed()) {
@@ -272,6 +345,7 @@ public final class SubscribeCommand implements Runnable {
     /** Prints one event, and returns the number of messages in it. */
     private int show(TopicLine event, String line) {
         if (TopicLine.ERROR.equals(event.type())) {
+            isFinished = event.cause() != null;
             throw new CommandFailedException("the subscription to " + topic + " ended: " + event.error());
         }
         boolean message = TopicLine.MESSAGE.equals(event.type());

@@ -449,6 +449,82 @@ class HttpTopicsTest {
     }
 
     @Test
+    void aCommandWithReconnectSurvivesARestartOfItsNode() throws Exception {
+        try (TopicNode restarted = new TopicNode(directory, "restarted", "topic.durable = [\"d.>\"]")) {
+            post(200, request(restarted, SHOP, "d.r/messages?ack=stored"), "before");
+            List<TestConsole> consoles = List.of(new TestConsole(), new TestConsole());
+            List<CompletableFuture<Integer>> exits = new ArrayList<>();
+            for (String option : List.of("--durable=r", "--slow=demote")) {
+                TestConsole console = consoles.get(exits.size());
+                exits.add(CompletableFuture.supplyAsync(
+                        () -> console.run(
+                                "subscribe",
+                                "d.r",
+                                option,
+                                "--reconnect",
+                                "--from=earliest",
+                                "--count=2",
+                                "--node=" + restarted.config),
+                        task -> new Thread(task).start()));
+            }
+            await().until(() ->
+                    consoles.stream().allMatch(console -> console.out().equals("before\n")));
+
+            restarted.close();
+            restarted.start();
+            restarted.run(ExitCode.OK, "publish d.r after --ack stored");
+
+            assertThat(exits).map(CompletableFuture::join).containsOnly(ExitCode.OK);
+            assertThat(consoles).map(TestConsole::out).containsOnly("before\nafter\n");
+        }
+    }
+
+    @Test
+    void reconnectDoesNotRepeatARequestThatCannotSucceed() {
+        assertThat(node.run(ExitCode.FAILED, "subscribe t.plain --durable p --reconnect")
+                        .err())
+                .contains("no node stores it");
+        assertThat(node.run(ExitCode.FAILED, "subscribe d.> --durable p --reconnect")
+                        .err())
+                .contains("add --pattern");
+    }
+
+    @Test
+    void theCommandSavesItsPositionWhileItsReaderBlocksIt() throws Exception {
+        post(200, request("d.blocked/batch?ack=stored"), "{\"messages\":[{\"value\":\"1\"},{\"value\":\"2\"}]}");
+        CompletableFuture<Void> resumed = new CompletableFuture<>();
+        OutputStream slow = new OutputStream() {
+            @Override
+            public void write(int value) {
+                if (value == '2') {
+                    resumed.join();
+                }
+            }
+        };
+        Console console = new Console(
+                slow,
+                OutputStream.nullOutputStream(),
+                new Console.Features(false, false, 80, false, StandardCharsets.UTF_8));
+        var exit = CompletableFuture.supplyAsync(
+                () -> new TestConsole()
+                        .run(
+                                new SubscribeCommand(console),
+                                "d.blocked",
+                                "--durable=blocked",
+                                "--from=earliest",
+                                "--count=2",
+                                "--node=" + node.config),
+                task -> new Thread(task).start());
+        try {
+            await().until(() -> node.client().durableTopics().subscribers().stream()
+                    .anyMatch(name -> name.name().equals("blocked") && name.lag() == 1));
+        } finally {
+            resumed.complete(null);
+        }
+        assertThat(exit.join()).isEqualTo(ExitCode.OK);
+    }
+
+    @Test
     void theLastStoredMessageComesFirstAndResumingContinuesAfterIt() throws Exception {
         assertThat(node.run(ExitCode.OK, "publish d.last old --ack stored").out())
                 .isEqualTo("1: stored on 1 node\n");

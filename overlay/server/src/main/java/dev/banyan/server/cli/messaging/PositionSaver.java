@@ -1,0 +1,72 @@
+package dev.banyan.server.cli.messaging;
+
+import dev.banyan.server.cli.CommandFailedException;
+import dev.banyan.server.cli.Console;
+import java.time.Duration;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+
+/** Acknowledges the events of one connection that the reader has taken. It has a thread of its own, because a slow reader blocks the one that prints. Thread-safe. */
+final class PositionSaver implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** Sends an acknowledgement to the node. */
+    interface Node {
+        void acknowledge(String ack, boolean end);
+    }
+
+    private final Console console;
+    private final PrintedEvents printed;
+    private final Node node;
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread thread = new Thread(task, "banyan-acknowledger");
+        thread.setDaemon(true);
+        return thread;
+    });
+    private boolean isFailing;
+    private boolean isClosed;
+
+    PositionSaver(Console console, PrintedEvents printed, Node node) {
+        this.console = console;
+        this.printed = printed;
+        this.node = node;
+    }
+
+    void start() {
+        var unused = timer.scheduleWithFixedDelay(
+                this::save, INTERVAL.toMillis(), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    /** A failure is reported once, and the next call tries again. If the subscription has ended, its stream says why. */
+    synchronized void save() {
+        if (isClosed) {
+            return;
+        }
+        try {
+            printed.acknowledge(ack -> node.acknowledge(ack, false));
+            isFailing = false;
+        } catch (CommandFailedException e) {
+            if (!isFailing) {
+                console.note("banyan: warning: the position was not saved: " + e.getMessage());
+            }
+            isFailing = true;
+        }
+    }
+
+    /** Ends the subscription, and waits until its position is on disk. */
+    synchronized void end() {
+        isClosed = true;
+        printed.lastRead().ifPresent(ack -> node.acknowledge(ack, true));
+    }
+
+    /** The node accepts an acknowledgement after the end of its connection, unless it has restarted. */
+    @Override
+    public synchronized void close() {
+        timer.shutdown();
+        isFailing = true;
+        save();
+        isClosed = true;
+        printed.forgetEvents();
+    }
+}

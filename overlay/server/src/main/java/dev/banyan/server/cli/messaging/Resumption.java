@@ -1,0 +1,69 @@
+package dev.banyan.server.cli.messaging;
+
+import dev.banyan.server.admin.json.TopicLine;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** What {@code subscribe --reconnect} carries from one connection to the next. Not thread-safe. */
+final class Resumption {
+    /** Messages of further publishers may be printed again. */
+    private static final int PUBLISHERS_MAX = 10_000;
+
+    private static final String DATA = "data: ";
+    private static final String ID = "id: ";
+
+    /** The last printed number of each publisher, the least recently used first. */
+    private final Map<String, Long> printed = new LinkedHashMap<>(16, 0.75f, true);
+
+    private @Nullable String lastId;
+    private @Nullable String nextId;
+    private @Nullable String data;
+
+    /** Returns the headers that ask for Server-Sent Events, whose IDs are the position of a subscription without a name. */
+    Map<String, String> headers() {
+        data = null;
+        nextId = null;
+        Map<String, String> headers = new HashMap<>(Map.of("Accept", "text/event-stream"));
+        if (lastId != null) {
+            headers.put("Last-Event-ID", lastId);
+        }
+        return headers;
+    }
+
+    boolean hasPosition() {
+        return lastId != null;
+    }
+
+    /** Takes a line of Server-Sent Events, and returns the data of the event that it completes. */
+    Optional<String> eventEndedBy(String line) {
+        if (line.startsWith(DATA)) {
+            data = line.substring(DATA.length());
+        } else if (line.startsWith(ID)) {
+            nextId = line.substring(ID.length());
+        } else if (line.isEmpty()) {
+            Optional<String> event = Optional.ofNullable(data);
+            data = null;
+            lastId = nextId == null ? lastId : nextId;
+            return event;
+        }
+        return Optional.empty();
+    }
+
+    /** Records a message, and returns whether an earlier connection has delivered it. */
+    boolean isRepeated(TopicLine event) {
+        if (!TopicLine.MESSAGE.equals(event.type()) || event.publisher() == null || event.number() == null) {
+            return false;
+        }
+        if (event.number() <= printed.getOrDefault(event.publisher(), 0L)) {
+            return true;
+        }
+        printed.put(event.publisher(), event.number());
+        if (printed.size() > PUBLISHERS_MAX) {
+            printed.remove(printed.keySet().iterator().next());
+        }
+        return false;
+    }
+}
