@@ -2,6 +2,7 @@ package dev.banyan.overlay.topicstore;
 
 import dev.banyan.overlay.OverlayException;
 import dev.banyan.overlay.PurgeResult;
+import dev.banyan.overlay.Receipt;
 import dev.banyan.overlay.lazy.Lazy;
 import dev.banyan.overlay.live.LiveStreams;
 import dev.banyan.overlay.live.core.StreamId;
@@ -144,6 +145,21 @@ public final class DurableTopics implements PacketListener {
     /** Returns the stored acknowledgements of a publisher, which {@code callbacks} completes. */
     public StoredAcks acknowledgements(StreamId stream, int copies, Duration timeout, Executor callbacks) {
         return service.get().acknowledgements(stream, copies, timeout, callbacks);
+    }
+
+    /** As {@link #acknowledgements}, for the messages of any publisher from {@code first} to the number {@code last}.  */
+    public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
+        CompletableFuture<Integer> stored = new CompletableFuture<>();
+        acknowledgements(new StreamKey(first.topic(), first.publisher()).toStreamId(), copies, timeout, Runnable::run)
+                .await(first.number(), last, stored);
+        return stored;
+    }
+
+    /** Returns whether a known node stores the topic. */
+    public CompletionStage<Boolean> isStored(String topic) {
+        return isUnused()
+                ? CompletableFuture.completedStage(false)
+                : service.get().isStored(topic);
     }
 
     /** Asks the members what they store, and for their durable subscribers. */

@@ -301,6 +301,10 @@ final class StoreService {
         return survey.ask(members);
     }
 
+    CompletionStage<Boolean> isStored(String topic) {
+        return CompletableFuture.supplyAsync(() -> !catalog.of(topic).isEmpty(), host.loop());
+    }
+
     CompletionStage<Void> save(String name) {
         CompletableFuture<Void> saved = new CompletableFuture<>();
         host.loop().execute(() -> names.flush(name, saved));

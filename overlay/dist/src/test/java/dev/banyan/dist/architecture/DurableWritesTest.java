@@ -43,7 +43,9 @@ class DurableWritesTest {
                         "IncomingDirectory",
                         "PartialFile",
                         "RecursiveSync",
-                        "SharedStorage");
+                        "SharedStorage",
+                        // Appends for every keyed request, and skips a torn line.
+                        "KeyJournal");
     }
 
     @Test

@@ -68,6 +68,12 @@ public interface TopicBackend {
     /** Returns the latest purges, newest first. */
     CompletionStage<List<PurgeResult>> purges();
 
+    /** Returns whether a known node stores the topic. */
+    CompletionStage<Boolean> isStored(String topic);
+
+    /** Completes with the number of stores that have synced the messages from {@code first} to the number {@code last}, once they are enough. */
+    CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout);
+
     /** Saves the position of a durable name, with all acknowledgements so far. */
     CompletionStage<Void> savePosition(String name);
 

@@ -110,6 +110,16 @@ final class NodeTopics implements TopicBackend {
     }
 
     @Override
+    public CompletionStage<Boolean> isStored(String topic) {
+        return group.durableTopics().isStored(topic);
+    }
+
+    @Override
+    public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
+        return group.durableTopics().awaitStored(first, last, copies, timeout);
+    }
+
+    @Override
     public CompletionStage<Void> savePosition(String name) {
         return group.durableTopics().save(name);
     }

@@ -101,7 +101,7 @@ public final class StandaloneNode implements AutoCloseable {
             }
             return report;
         });
-        this.topics = new TopicGateway(backend, topicTokens);
+        this.topics = new TopicGateway(backend, topicTokens, node.settings().stateDirectory());
         this.ended = node.ended();
     }
 

@@ -134,7 +134,7 @@ public final class AdminServer {
                 settings,
                 token,
                 new ConsoleSessions(),
-                new TopicGateway(backend, new TopicTokens(settings.topicTokens())),
+                new TopicGateway(backend, new TopicTokens(settings.topicTokens()), Optional.empty()),
                 backend);
     }
 

@@ -56,7 +56,7 @@ final class IdempotencyKeys<R> {
             String fingerprint,
             Supplier<CompletionStage<R>> request,
             UnaryOperator<R> repeated) {
-        String key = sender.namespace() + "\n" + sendersKey;
+        String key = qualified(sender, sendersKey);
         CompletableFuture<Done> start = new CompletableFuture<>();
         CompletableFuture<R> result = start.thenCompose(started -> request.get())
                 .whenComplete((value, failure) -> finished(sender, key, failure == null));
@@ -66,11 +66,20 @@ final class IdempotencyKeys<R> {
             return result;
         }
         if (!first.fingerprint().equals(fingerprint)) {
-            throw new RefusedException(
-                    StatusCodes.UNPROCESSABLE_CONTENT,
-                    "this Idempotency-Key was used with another topic, parameter, message or header; use a new key for each request");
+            throw reused();
         }
         return first.result().thenApply(repeated);
+    }
+
+    static RefusedException reused() {
+        return new RefusedException(
+                StatusCodes.UNPROCESSABLE_CONTENT,
+                "this Idempotency-Key was used with another topic, parameter, message or header; use a new key for each request");
+    }
+
+    /** Keeps the keys of different tokens apart. */
+    static String qualified(TopicAccess sender, String key) {
+        return sender.namespace() + "\n" + key;
     }
 
     private synchronized @Nullable Execution<R> register(TopicAccess sender, String key, Execution<R> execution) {

@@ -11,6 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.StreamSupport;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
 import org.apache.pekko.http.javadsl.model.HttpRequest;
 import org.apache.pekko.util.ByteString;
@@ -19,17 +22,23 @@ import org.apache.pekko.util.ByteString;
 record PostedMessage(ByteString value, Headers headers) {
     private static final int BYTES_PER_HEADER = 8;
     private static final String HEADER_PREFIX = "banyan-header-";
+    private static final String TRACE_PARENT = "traceparent";
+    private static final String TRACE_STATE = "tracestate";
+
+    /** Of W3C Trace Context. Versions after 00 may add fields. */
+    private static final Pattern VALID_TRACE_PARENT =
+            Pattern.compile("(?!ff|00.{54})[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(-.*)?");
 
     /** The whole body is the message. */
     static List<PostedMessage> single(HttpRequest request, ByteString body) {
-        return List.of(new PostedMessage(body, headersOf(request)));
+        return List.of(new PostedMessage(body, traced(request)));
     }
 
     /** The body lists the messages. The headers of the request apply to each. */
     static List<PostedMessage> batch(HttpRequest request, ByteString body) {
         List<BatchRequest.Entry> entries =
                 RequestReader.read(body.toArray(), BatchRequest.class).entries();
-        Headers common = headersOf(request);
+        Headers common = traced(request);
         List<PostedMessage> messages = new ArrayList<>();
         for (BatchRequest.Entry entry : entries) {
             Headers headers = common;
@@ -42,7 +51,27 @@ record PostedMessage(ByteString value, Headers headers) {
         return messages;
     }
 
-    /** Names are lower case, because HTTP clients do not preserve their case. */
+    /** Adds the trace context of the request, unless it is invalid or the sender has given the message one. */
+    private static Headers traced(HttpRequest request) {
+        Headers given = headersOf(request);
+        String parent = joined(request, TRACE_PARENT);
+        if (given.names().contains(TRACE_PARENT)
+                || !VALID_TRACE_PARENT.matcher(parent).matches()) {
+            return given;
+        }
+        Headers headers = with(given, TRACE_PARENT, parent);
+        String state = joined(request, TRACE_STATE);
+        return state.isEmpty() || given.names().contains(TRACE_STATE) ? headers : with(headers, TRACE_STATE, state);
+    }
+
+    private static String joined(HttpRequest request, String name) {
+        return StreamSupport.stream(request.getHeaders().spliterator(), false)
+                .filter(header -> header.is(name))
+                .map(HttpHeader::value)
+                .collect(Collectors.joining(","));
+    }
+
+    /** Without the trace context, which differs when a request is repeated. Names are lower case, because HTTP clients do not preserve their case. */
     static Headers headersOf(HttpRequest request) {
         SortedMap<String, String> values = new TreeMap<>();
         for (HttpHeader header : request.getHeaders()) {
@@ -65,6 +94,18 @@ record PostedMessage(ByteString value, Headers headers) {
         if (name.chars().anyMatch(Character::isISOControl)) {
             throw new BadRequestException("the name of a header must not contain control characters");
         }
+        if (name.equals(KeyedPublication.HEADER)) {
+            throw new BadRequestException("the header '" + name + "' is reserved; send an Idempotency-Key instead");
+        }
+        return withAny(headers, name, value);
+    }
+
+    /** Returns a copy with a reserved header. */
+    PostedMessage withOwnHeader(String name, String text) {
+        return new PostedMessage(value, withAny(headers, name, text));
+    }
+
+    private static Headers withAny(Headers headers, String name, String value) {
         try {
             return headers.with(name, value);
         } catch (IllegalArgumentException e) {

@@ -17,7 +17,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import org.apache.pekko.NotUsed;
 import org.apache.pekko.actor.typed.ActorSystem;
 import org.apache.pekko.http.javadsl.model.HttpHeader;
@@ -43,6 +43,7 @@ final class PublishRoutes extends AllDirectives {
     private static final long BODY_BYTES_MAX = 64L << 20;
 
     private static final int KEY_LENGTH_MAX = 255;
+    private static final String REPLAYED = "Idempotent-Replayed";
 
     /** Maximum number of acknowledgements that are batched into one message. */
     private static final int RECEIPTS_MAX = 256;
@@ -97,13 +98,13 @@ final class PublishRoutes extends AllDirectives {
         if (messages.stream().mapToLong(PostedMessage::bytes).sum() > backend.messageBytesMax()) {
             throw tooLarge();
         }
-        Supplier<CompletionStage<HttpResponse>> publish = () -> gateway.publishers
-                .publish(access, target, messages)
+        Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish = outgoing -> gateway.publishers
+                .publish(access, target, withinLimit(outgoing))
                 .thenCompose(outcome ->
                         isPartitioned(target).thenApply(partitioned -> response(outcome, target, partitioned)));
         String key = request.getHeader("Idempotency-Key").map(HttpHeader::value).orElse(null);
         if (key == null) {
-            return publish.get();
+            return publish.apply(messages);
         }
         if (key.isEmpty() || key.length() > KEY_LENGTH_MAX) {
             throw new BadRequestException(
@@ -113,12 +114,36 @@ final class PublishRoutes extends AllDirectives {
         digest.update(Responses.bytes(List.<Object>of(
                 target.toString(), batch, PostedMessage.headersOf(request).toString())));
         body.getByteBuffers().forEach(digest::update);
+        String fingerprint = Base64.getEncoder().encodeToString(digest.digest());
+        KeyedPublication.Request keyed =
+                new KeyedPublication.Request(IdempotencyKeys.qualified(access, key), fingerprint, target, messages);
         return gateway.keys.once(
                 access,
                 key,
-                Base64.getEncoder().encodeToString(digest.digest()),
-                publish,
-                first -> first.addHeader(RawHeader.create("Idempotent-Replayed", "true")));
+                fingerprint,
+                () -> gateway.journal
+                        .map(journal -> new KeyedPublication(system, backend, journal, keyed, publish).run())
+                        .orElseGet(() -> publish.apply(messages)),
+                PublishRoutes::replayed);
+    }
+
+    /** The node's own header counts towards the size of a message. */
+    private List<PostedMessage> withinLimit(List<PostedMessage> messages) {
+        if (messages.stream().anyMatch(message -> message.bytes() > backend.messageBytesMax())) {
+            throw tooLarge();
+        }
+        return messages;
+    }
+
+    static HttpResponse replayed(HttpResponse first) {
+        return first.removeHeader(REPLAYED).addHeader(RawHeader.create(REPLAYED, "true"));
+    }
+
+    /** The response to a request whose first {@code acknowledged} messages have succeeded, while the others may or may not arrive. */
+    static HttpResponse unacknowledged(String error, int acknowledged) {
+        return Responses.json(
+                StatusCodes.GATEWAY_TIMEOUT,
+                new TreeMap<>(Map.<String, Object>of("error", error, "acknowledged", acknowledged)));
     }
 
     /** False unless the client waits for all members. Never fails, because the messages are already published. */
@@ -130,13 +155,8 @@ final class PublishRoutes extends AllDirectives {
 
     private static HttpResponse response(PublishQueue.Outcome outcome, PublishTarget target, boolean partitioned) {
         return outcome.failure()
-                .map(failure -> Responses.json(
-                        StatusCodes.GATEWAY_TIMEOUT,
-                        new TreeMap<>(Map.<String, Object>of(
-                                "error",
-                                String.valueOf(failure.getMessage()),
-                                "acknowledged",
-                                outcome.receipts().size()))))
+                .map(failure -> unacknowledged(
+                        String.valueOf(failure.getMessage()), outcome.receipts().size()))
                 .orElseGet(() -> Responses.json(
                         StatusCodes.OK, PostReceipt.of(outcome.receipts(), target.copies(), partitioned)));
     }

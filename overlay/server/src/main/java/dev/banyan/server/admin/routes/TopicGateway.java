@@ -1,7 +1,13 @@
 package dev.banyan.server.admin.routes;
 
 import dev.banyan.server.admin.AdminBackend;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import org.apache.pekko.http.javadsl.model.HttpResponse;
 
 /** The state of a node's topic routes. It outlives an {@link AdminServer}, which stops with its ActorSystem. */
@@ -14,8 +20,22 @@ public final class TopicGateway {
     /** Distinguishes the event IDs of this run of the node from all others. */
     final long run = ThreadLocalRandom.current().nextLong(Long.MAX_VALUE);
 
-    public TopicGateway(AdminBackend backend, TopicTokens tokens) {
+    /** Empty without a state directory. */
+    final Optional<KeyJournal> journal;
+
+    public TopicGateway(AdminBackend backend, TopicTokens tokens, Optional<Path> stateDirectory) {
+        this.journal = stateDirectory.map(
+                directory -> new KeyJournal(directory, diskThread(), System::currentTimeMillis, System::nanoTime));
         this.tokens = tokens;
         this.publishers = new SharedPublishers(backend.topics());
+    }
+
+    /** The thread ends when it is idle. The requests in progress bound its queue. */
+    private static Executor diskThread() {
+        return new ThreadPoolExecutor(0, 1, 1, TimeUnit.MINUTES, new LinkedBlockingQueue<>(), task -> {
+            Thread thread = new Thread(task, "banyan-idempotency-keys");
+            thread.setDaemon(true);
+            return thread;
+        });
     }
 }

@@ -446,6 +446,16 @@ final class FakeBackend implements AdminBackend, TransferBackend, TopicBackend {
     }
 
     @Override
+    public CompletionStage<Boolean> isStored(String topic) {
+        return CompletableFuture.completedFuture(false);
+    }
+
+    @Override
+    public CompletionStage<Integer> awaitStored(Receipt first, long last, int copies, Duration timeout) {
+        return CompletableFuture.completedFuture(copies);
+    }
+
+    @Override
     public CompletionStage<Void> savePosition(String name) {
         return CompletableFuture.completedFuture(null);
     }

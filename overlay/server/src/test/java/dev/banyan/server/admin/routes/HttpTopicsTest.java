@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.banyan.overlay.FreePorts;
 import dev.banyan.server.cli.Console;
 import dev.banyan.server.cli.ExitCode;
 import dev.banyan.server.cli.TestConsole;
@@ -19,6 +20,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -161,6 +163,79 @@ class HttpTopicsTest {
                         .path("number")
                         .asInt())
                 .isEqualTo(2);
+    }
+
+    private static HttpRequest.Builder keyed(TopicNode at, String path, String key) {
+        return request(at, SHOP, path).header("Idempotency-Key", key);
+    }
+
+    @Test
+    void theKeysOfDurableTopicsSurviveARestartOfANodeThatIsNoStore() throws Exception {
+        int linkPort = FreePorts.next();
+        String batch = "{\"messages\":[{\"value\":\"b\"},{\"value\":\"b\"}]}";
+        try (TopicNode store = new TopicNode(directory, "store", "topic.durable = [\"d.>\"], link.port = " + linkPort);
+                TopicNode edge = new TopicNode(
+                        directory, "edge", "role = edge, edge-seeds = [\"127.0.0.1:" + linkPort + "\"]")) {
+            JsonNode answered = post(200, keyed(edge, "d.k/messages?ack=stored", "answered"), "a");
+            JsonNode cut = post(200, keyed(edge, "d.k/batch?ack=stored", "cut"), batch);
+            post(504, keyed(edge, "d.k/messages?ack=stored&copies=2&timeout=5s", "few"), "c");
+            post(200, keyed(edge, "d.lost/messages?ack=stored", "lost"), "d");
+            edge.close();
+            // As after a crash: one request has no recorded end, and the other's message is not where it should be.
+            Path journal = directory.resolve("edge").resolve(KeyJournal.FILE);
+            List<String> lines = Files.readAllLines(journal);
+            List<String> begun =
+                    lines.stream().filter(line -> line.contains("BEGUN")).toList();
+            String lost = begun.get(3)
+                    .replaceAll("\"beganMillis\":[0-9]+", "\"beganMillis\":" + (System.currentTimeMillis() + 60_000));
+            Files.writeString(journal, String.join("\n", "", begun.get(1), lost, "{\"torn"), StandardOpenOption.APPEND);
+            edge.start();
+
+            assertThat(post(200, keyed(edge, "d.k/messages?ack=stored", "answered"), "a"))
+                    .isEqualTo(answered);
+            post(422, keyed(edge, "d.k/batch?ack=stored", "cut"), batch.replace('b', 'x'));
+            JsonNode found = post(200, keyed(edge, "d.k/batch?ack=stored", "cut"), batch);
+            for (String field : List.of("publisher", "number", "published", "ack", "copies")) {
+                assertThat(found.path(field)).isEqualTo(cut.path(field));
+            }
+            post(503, keyed(edge, "d.k/messages?ack=stored&copies=2&timeout=5s", "few"), "c");
+            post(200, keyed(edge, "d.lost/messages?ack=stored", "lost"), "d");
+            String admin =
+                    Files.readString(directory.resolve("edge/admin.token")).strip();
+            post(200, request(edge, admin, "d.k/messages?ack=stored").header("Idempotency-Key", "answered"), "a");
+            assertThat(store.client().durableTopics().topics())
+                    .extracting(topic -> topic.topic() + " " + topic.messages())
+                    .containsOnly("d.k 5", "d.lost 2");
+        }
+    }
+
+    @Test
+    void aValidTraceContextIsForwardedAndMayDifferInARepetition() throws Exception {
+        String parent = "00-4bf92f3577b34da6a3ce929d0e0e4736-00f067aa0ba902b7-01";
+        try (EventReader reader = ready(request("t.traced/messages"))) {
+            post(
+                    200,
+                    keyed(node, "t.traced/messages", "traced")
+                            .header("traceparent", parent)
+                            .header("tracestate", "a=1")
+                            .header("tracestate", "b=2"),
+                    "m");
+            post(
+                    200,
+                    keyed(node, "t.traced/messages", "traced").header("traceparent", parent.replace("b7", "b8")),
+                    "m");
+            post(
+                    200,
+                    request("t.traced/messages")
+                            .header("traceparent", "nonsense")
+                            .header("tracestate", "a=1"),
+                    "m");
+            post(400, request("t.traced/messages").header("Banyan-Header-" + KeyedPublication.HEADER, "forged"), "m");
+
+            assertThat(reader.next("message").path("headers"))
+                    .hasToString("{\"traceparent\":\"" + parent + "\",\"tracestate\":\"a=1,b=2\"}");
+            assertThat(reader.next("message").has("headers")).isFalse();
+        }
     }
 
     @Test

@@ -1,0 +1,238 @@
+package dev.banyan.server.admin.routes;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import dev.banyan.overlay.durable.AtomicFile;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The idempotency keys of durable topics on disk, as lines of JSON. A key is synced before its request publishes. The
+ * file is rotated once per window, and its predecessor is kept, so {@link IdempotencyKeys} bounds their size. Thread-safe.
+ */
+final class KeyJournal {
+    private static final Logger LOG = LoggerFactory.getLogger(KeyJournal.class);
+    private static final ObjectMapper MAPPER = JsonMapper.builder().build();
+    private static final int VERSION = 1;
+
+    static final String FILE = "idempotency-keys";
+
+    /** Downtime does not count towards a key's window, up to this age. An older key may be in use for another request. */
+    static final Duration AGE_MAX = Duration.ofMinutes(15);
+
+    /** A request can wait for an hour for subscribers, and again for its acknowledgement. */
+    private static final Duration RUNNING_MAX = Duration.ofHours(2);
+
+    enum State {
+        BEGUN,
+        ENDED,
+        /** Nothing was published. */
+        ABANDONED
+    }
+
+    /**
+     * One line. The last line of a key counts.
+     *
+     * @param key a hash of the key and its token's name
+     * @param receipt the body of a response with status 200
+     */
+    record Entry(
+            int version,
+            String key,
+            String fingerprint,
+            State state,
+            long beganMillis,
+            long writtenMillis,
+            @Nullable String receipt) {}
+
+    private final Path file;
+    private final Path predecessor;
+    private final Executor disk;
+    private final LongSupplier wallMillis;
+    private final LongSupplier nanoClock;
+
+    // Confined to the disk executor.
+    private final Map<String, Entry> running = new HashMap<>();
+    private final ByteArrayOutputStream unwritten = new ByteArrayOutputStream();
+    private final List<CompletableFuture<Void>> waiting = new ArrayList<>();
+    private @Nullable Map<String, Entry> restored;
+    private long restoredSinceNanos;
+    private long rotatedNanos;
+    private boolean isFailing;
+
+    /** @param disk runs one task at a time, in order, and may block */
+    KeyJournal(Path directory, Executor disk, LongSupplier wallMillis, LongSupplier nanoClock) {
+        this.file = directory.resolve(FILE);
+        this.predecessor = directory.resolve(FILE + ".old");
+        this.disk = disk;
+        this.wallMillis = wallMillis;
+        this.nanoClock = nanoClock;
+        this.restoredSinceNanos = nanoClock.getAsLong();
+        this.rotatedNanos = restoredSinceNanos;
+    }
+
+    /** Returns what an earlier run of the node has recorded about a key. */
+    CompletionStage<Optional<Entry>> earlier(String key) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    Optional<Entry> entry =
+                            Optional.ofNullable(restored().get(key)).filter(this::isCurrent);
+                    // A client that waits for an offline store keeps its key.
+                    entry.ifPresent(wanted -> restoredSinceNanos = nanoClock.getAsLong());
+                    return entry;
+                },
+                disk);
+    }
+
+    private boolean isCurrent(Entry entry) {
+        Duration ageMax = entry.state() == State.BEGUN ? AGE_MAX.plus(RUNNING_MAX) : AGE_MAX;
+        return entry.state() != State.ABANDONED && wallMillis.getAsLong() - entry.writtenMillis() <= ageMax.toMillis();
+    }
+
+    private Map<String, Entry> restored() {
+        if (isWindowOver(restoredSinceNanos)) {
+            restored = new HashMap<>();
+        } else if (restored == null) {
+            Map<String, Entry> entries = new HashMap<>();
+            read(predecessor, entries);
+            read(file, entries);
+            restored = entries;
+        }
+        return restored;
+    }
+
+    private boolean isWindowOver(long sinceNanos) {
+        return nanoClock.getAsLong() - sinceNanos > IdempotencyKeys.WINDOW.toNanos();
+    }
+
+    private static void read(Path path, Map<String, Entry> entries) {
+        // Unlike Files.newBufferedReader, this does not fail on a torn character.
+        try (BufferedReader lines =
+                new BufferedReader(new InputStreamReader(Files.newInputStream(path), StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                parse(line).ifPresent(entry -> entries.put(entry.key(), entry));
+            }
+        } catch (NoSuchFileException e) {
+            LOG.trace("{} does not exist", path);
+        } catch (IOException e) {
+            LOG.warn(
+                    "cannot read {}: {}; a request that is repeated after the restart may publish twice",
+                    path,
+                    e.toString());
+        }
+    }
+
+    /** A line is torn only if its sync never returned, so its request has not published. */
+    private static Optional<Entry> parse(String line) {
+        try {
+            return line.isEmpty()
+                    ? Optional.empty()
+                    : Optional.ofNullable(MAPPER.readValue(line, Entry.class))
+                            .filter(entry -> entry.version() == VERSION);
+        } catch (IOException torn) {
+            return Optional.empty();
+        }
+    }
+
+    /** Completes when the key is on disk. A failure is only logged, so that a full disk does not stop publishers. */
+    CompletionStage<Void> begin(String key, String fingerprint) {
+        CompletableFuture<Void> synced = new CompletableFuture<>();
+        disk.execute(() -> {
+            long now = wallMillis.getAsLong();
+            Entry entry = new Entry(VERSION, key, fingerprint, State.BEGUN, now, now, null);
+            restored().remove(key);
+            running.put(key, entry);
+            waiting.add(synced);
+            append(entry);
+        });
+        return synced;
+    }
+
+    /** Records the end of a request that has begun. If that is lost, the stores still know what was published. */
+    void end(String key, State state, @Nullable String receipt) {
+        disk.execute(() -> Optional.ofNullable(running.remove(key))
+                .ifPresent(begun -> append(new Entry(
+                        VERSION,
+                        key,
+                        begun.fingerprint(),
+                        state,
+                        begun.beganMillis(),
+                        wallMillis.getAsLong(),
+                        receipt))));
+    }
+
+    /** All entries that are queued meanwhile share one write. */
+    private void append(Entry entry) {
+        boolean isFirst = unwritten.size() == 0;
+        encode(entry);
+        if (isFirst) {
+            disk.execute(this::flush);
+        }
+    }
+
+    /** The line break comes first, so that a torn line does not spoil the next. */
+    private void encode(Entry entry) {
+        unwritten.write('\n');
+        unwritten.writeBytes(Responses.bytes(entry));
+    }
+
+    private void flush() {
+        try {
+            if (isWindowOver(rotatedNanos) && Files.exists(file)) {
+                AtomicFile.at(predecessor).moveFrom(file);
+                rotatedNanos = nanoClock.getAsLong();
+                running.values().forEach(this::encode);
+            }
+            write();
+            isFailing = false;
+        } catch (IOException e) {
+            if (!isFailing) {
+                LOG.warn(
+                        "cannot write {}: {}; idempotency keys will not survive a restart until that is corrected",
+                        file,
+                        e.toString());
+            }
+            isFailing = true;
+        }
+        unwritten.reset();
+        List<CompletableFuture<Void>> done = List.copyOf(waiting);
+        waiting.clear();
+        done.forEach(synced -> synced.complete(null));
+    }
+
+    private void write() throws IOException {
+        boolean isNew = Files.notExists(file);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
+            unwritten.writeTo(Channels.newOutputStream(channel));
+            if (isNew || !waiting.isEmpty()) {
+                channel.force(false);
+            }
+        }
+        if (isNew) {
+            rotatedNanos = nanoClock.getAsLong();
+            AtomicFile.at(file).syncName();
+        }
+    }
+}

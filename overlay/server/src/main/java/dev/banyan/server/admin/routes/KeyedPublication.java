@@ -1,0 +1,186 @@
+package dev.banyan.server.admin.routes;
+
+import dev.banyan.overlay.Ack;
+import dev.banyan.overlay.Delivery;
+import dev.banyan.overlay.ListenOptions;
+import dev.banyan.overlay.Receipt;
+import dev.banyan.overlay.digest.Sha256;
+import dev.banyan.server.admin.TopicBackend;
+import dev.banyan.server.admin.json.PostReceipt;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import org.apache.pekko.actor.typed.ActorSystem;
+import org.apache.pekko.http.javadsl.model.ContentTypes;
+import org.apache.pekko.http.javadsl.model.HttpEntity;
+import org.apache.pekko.http.javadsl.model.HttpResponse;
+import org.apache.pekko.http.javadsl.model.StatusCodes;
+import org.apache.pekko.stream.javadsl.Sink;
+import org.apache.pekko.stream.javadsl.Source;
+
+/**
+ * One request with an idempotency key that the running node does not know. On a durable topic, the key is journalled
+ * and each message carries its hash. After a restart, the journal has the receipt, or a replay shows what was published.
+ */
+final class KeyedPublication {
+    /** Its value is the hash of the key, a dot, and the index of the message in its request. */
+    static final String HEADER = "banyan-idempotency-key";
+
+    private static final int HASH_BYTES = 16;
+
+    /** Allows for a step of the clock. Shorter than the window, so that an earlier use of the key is not found. */
+    private static final Duration CLOCK_MARGIN = Duration.ofMinutes(1);
+
+    /** @param key the key with its token's namespace */
+    record Request(String key, String fingerprint, PublishTarget target, List<PostedMessage> messages) {}
+
+    private final ActorSystem<?> system;
+    private final TopicBackend backend;
+    private final KeyJournal journal;
+    private final Request request;
+    private final PublishTarget target;
+    private final String hash;
+    private final Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish;
+
+    /** @param publish fails only if it has published nothing */
+    KeyedPublication(
+            ActorSystem<?> system,
+            TopicBackend backend,
+            KeyJournal journal,
+            Request request,
+            Function<List<PostedMessage>, CompletionStage<HttpResponse>> publish) {
+        this.system = system;
+        this.backend = backend;
+        this.journal = journal;
+        this.request = request;
+        this.target = request.target();
+        this.publish = publish;
+        byte[] digest = Sha256.create().digest(request.key().getBytes(StandardCharsets.UTF_8));
+        this.hash = Base64.getUrlEncoder().withoutPadding().encodeToString(Arrays.copyOf(digest, HASH_BYTES));
+    }
+
+    /** Fails only if this request has published nothing. */
+    CompletionStage<HttpResponse> run() {
+        return journal.earlier(hash)
+                .thenComposeAsync(entry -> entry.map(this::repeat).orElseGet(this::first), system.executionContext());
+    }
+
+    private CompletionStage<HttpResponse> first() {
+        return target.copies() > 0
+                ? journalled()
+                : backend.isStored(target.topic())
+                        .thenComposeAsync(
+                                stored -> stored ? journalled() : publish.apply(request.messages()),
+                                system.executionContext());
+    }
+
+    private CompletionStage<HttpResponse> journalled() {
+        List<PostedMessage> tagged = IntStream.range(0, request.messages().size())
+                .mapToObj(index -> request.messages().get(index).withOwnHeader(HEADER, hash + "." + index))
+                .toList();
+        return journal.begin(hash, request.fingerprint())
+                .thenComposeAsync(synced -> publish.apply(tagged), system.executionContext())
+                .whenComplete((response, failure) -> journal.end(
+                        hash,
+                        failure == null ? KeyJournal.State.ENDED : KeyJournal.State.ABANDONED,
+                        failure == null
+                                        && response.status().isSuccess()
+                                        && response.entity() instanceof HttpEntity.Strict body
+                                ? body.getData().utf8String()
+                                : null));
+    }
+
+    private CompletionStage<HttpResponse> repeat(KeyJournal.Entry entry) {
+        if (!entry.fingerprint().equals(request.fingerprint())) {
+            throw IdempotencyKeys.reused();
+        }
+        // A replay on this node would skip the messages for other members.
+        boolean isSelective = !target.options().receivers().isEmpty();
+        String receipt = entry.receipt();
+        // A message that was only sent may have been lost with the node.
+        if (receipt != null && (target.isConfirmed() || isSelective)) {
+            return replayed(Responses.of(
+                    StatusCodes.OK, ContentTypes.APPLICATION_JSON, receipt.getBytes(StandardCharsets.UTF_8)));
+        }
+        if (isSelective) {
+            return replayed(PublishRoutes.unacknowledged(
+                    "the node restarted before the first request with this key was acknowledged", 0));
+        }
+        return find(Instant.ofEpochMilli(entry.beganMillis()).minus(CLOCK_MARGIN))
+                .thenCompose(found -> found.isEmpty() ? CompletableFuture.completedStage(found) : confirmed(found))
+                .exceptionally(failure -> {
+                    throw undecided(ErrorResponses.cause(failure));
+                })
+                .thenComposeAsync(
+                        found -> found.isEmpty() ? journalled() : replayed(response(found)), system.executionContext());
+    }
+
+    /** Returns receipts for the messages of the first request that exist, in order. */
+    private CompletionStage<List<Receipt>> find(Instant since) {
+        return backend.subscribe(target.topic(), ListenOptions.since(since))
+                .concatLazy(Source.lazySingle(() -> {
+                    throw new IllegalStateException("the node is leaving its group");
+                }))
+                .takeWhile(delivery -> !delivery.marksEndOfReplay())
+                .mapConcat(delivery -> receiptOf(delivery).stream().toList())
+                .take(request.messages().size())
+                .completionTimeout(timeout())
+                .runWith(Sink.seq(), system);
+    }
+
+    private Optional<Receipt> receiptOf(Delivery<byte[]> delivery) {
+        return delivery instanceof Delivery.Message<byte[]> message
+                        && message.headers().text(HEADER).orElse("").startsWith(hash + ".")
+                ? Optional.of(new Receipt(
+                        target.topic(), message.publisher(), message.number(), Ack.SENT, 0, List.of(), false))
+                : Optional.empty();
+    }
+
+    /** A replay does not show how many stores have synced a message. */
+    private CompletionStage<List<Receipt>> confirmed(List<Receipt> found) {
+        return target.copies() == 0
+                ? CompletableFuture.completedStage(found)
+                : backend.awaitStored(found.get(0), found.get(found.size() - 1).number(), target.copies(), timeout())
+                        .thenApply(copies -> found);
+    }
+
+    private HttpResponse response(List<Receipt> found) {
+        Receipt first = found.get(0);
+        String published = "the first request with this key published " + found.size() + " of "
+                + request.messages().size() + " messages, from number " + first.number() + " of " + first.publisher()
+                + ", before the node restarted";
+        if (target.copies() == 0 && target.isConfirmed()) {
+            return PublishRoutes.unacknowledged(published + "; it is unknown which members received them", 0);
+        }
+        return found.size() == request.messages().size()
+                ? Responses.json(StatusCodes.OK, PostReceipt.of(found, target.copies(), false))
+                : PublishRoutes.unacknowledged(published, found.size());
+    }
+
+    private RefusedException undecided(Throwable cause) {
+        return new RefusedException(
+                StatusCodes.SERVICE_UNAVAILABLE,
+                "this Idempotency-Key was used before the node restarted, and the stores cannot confirm its outcome: "
+                        + (cause instanceof TimeoutException
+                                ? "their replay has not ended in time"
+                                : cause.getMessage())
+                        + "; check 'banyan topics', and retry with the same key");
+    }
+
+    private Duration timeout() {
+        return target.options().timeout().orElse(backend.topicSettings().receiptTimeout());
+    }
+
+    private static CompletionStage<HttpResponse> replayed(HttpResponse response) {
+        return CompletableFuture.completedStage(PublishRoutes.replayed(response));
+    }
+}
